@@ -97,7 +97,7 @@
     <jspecify.version>1.0.1</jspecify.version>
     <errorprone.version>2.54.0</errorprone.version>
     <nullaway.version>0.14.4</nullaway.version>
-    <google-java-format.version>1.28.0</google-java-format.version>
+    <google-java-format.version>2.0.0</google-java-format.version>
 
     <junit.version>5.14.5</junit.version>
     <!-- The other lines of Spring Boot 4 are in integration-tests/spring-boot-boms. -->
@@ -582,8 +582,7 @@
       <plugin>
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
-        <!-- On JDK 25, the newest demands a google-java-format that does not run on JDK 17. -->
-        <version>3.0.0</version>
+        <version>3.12.0</version>
         <configuration>
           <java>
             <googleJavaFormat>

@@ -48,11 +48,10 @@ public final class AsyncExitStack implements AsyncContext<AsyncExitStack> {
    * Runs {@code callback} when the stack is exited. It neither gets nor suppresses the exception.
    */
   public void pushAsyncCallback(AsyncRunnable callback) {
-    exits.push(
-        problem -> {
-          callback.run();
-          return false;
-        });
+    exits.push(problem -> {
+      callback.run();
+      return false;
+    });
   }
 
   /** Moves all entries to a new stack; exiting this one then exits none of them. */

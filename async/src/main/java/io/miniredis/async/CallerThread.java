@@ -39,12 +39,11 @@ final class CallerThread extends ParkableThread {
   @Override
   void onInterrupt() {
     interrupts++;
-    loop.callIfOpen(
-        () -> {
-          if (loop.scheduler.runsFor(this)) { // a later run is not meant
-            loop.interrupted();
-          }
-        });
+    loop.callIfOpen(() -> {
+      if (loop.scheduler.runsFor(this)) { // a later run is not meant
+        loop.interrupted();
+      }
+    });
     if (interrupts > 1) {
       loop.scheduler.interruptRunning();
     }

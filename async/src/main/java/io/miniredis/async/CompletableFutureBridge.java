@@ -14,50 +14,45 @@ final class CompletableFutureBridge {
       Awaitable<T> coroutine, EventLoop loop) {
     CompletableFuture<T> outside = new CompletableFuture<>();
     loop.cancelAtClose(outside);
-    loop.callSoonThreadsafe(
-        () -> {
-          try {
-            connect(loop.ensureFuture(coroutine), outside);
-          } catch (RuntimeException refused) {
-            outside.completeExceptionally(refused);
-          }
-        });
+    loop.callSoonThreadsafe(() -> {
+      try {
+        connect(loop.ensureFuture(coroutine), outside);
+      } catch (RuntimeException refused) {
+        outside.completeExceptionally(refused);
+      }
+    });
     return outside;
   }
 
   private static <T extends @Nullable Object> void connect(
       Future<T> inside, CompletableFuture<T> outside) {
-    inside.whenDone(
-        done -> {
-          if (done.cancelled()) {
-            outside.cancel(false);
-            return;
-          }
-          Throwable problem = done.exception();
-          if (problem == null) {
-            outside.complete(done.result());
-          } else {
-            outside.completeExceptionally(problem);
-          }
-        });
-    outside.whenComplete(
-        (result, problem) -> {
-          if (problem instanceof CancellationException && !inside.loop.isClosed()) {
-            inside.loop.callSoonThreadsafe(inside::cancel);
-          }
-        });
+    inside.whenDone(done -> {
+      if (done.cancelled()) {
+        outside.cancel(false);
+        return;
+      }
+      Throwable problem = done.exception();
+      if (problem == null) {
+        outside.complete(done.result());
+      } else {
+        outside.completeExceptionally(problem);
+      }
+    });
+    outside.whenComplete((result, problem) -> {
+      if (problem instanceof CancellationException && !inside.loop.isClosed()) {
+        inside.loop.callSoonThreadsafe(inside::cancel);
+      }
+    });
   }
 
   static <T extends @Nullable Object> Future<T> wrap(CompletionStage<T> stage, EventLoop loop) {
     Future<T> inside = new Wrapped<>(stage, loop);
     loop.events.pendingExternal.incrementAndGet();
-    stage.whenComplete(
-        (result, problem) ->
-            loop.callIfOpen(
-                () -> {
-                  loop.events.pendingExternal.decrementAndGet();
-                  finish(inside, result, problem);
-                }));
+    stage.whenComplete((result, problem) ->
+        loop.callIfOpen(() -> {
+          loop.events.pendingExternal.decrementAndGet();
+          finish(inside, result, problem);
+        }));
 
     return inside;
   }

@@ -277,10 +277,9 @@ public final class EventLoop implements AutoCloseable {
       events.ready.clear();
       scheduler.stopIdleWorkers();
       executors.close();
-      awaitedOutside.forEach(
-          future ->
-              future.completeExceptionally(
-                  new CancellationException("the event loop was closed before the task was done")));
+      awaitedOutside.forEach(future ->
+          future.completeExceptionally(
+              new CancellationException("the event loop was closed before the task was done")));
       errorReporter.reportUnretrieved();
       if (callerThread.interrupts() > 0) {
         Thread.currentThread().interrupt();
@@ -461,12 +460,11 @@ public final class EventLoop implements AutoCloseable {
     Executor where = executor == null ? executors.forBlocking() : executor;
     Future<T> future = createFuture();
     ExecutorTask<T> executorTask = new ExecutorTask<>(future, work);
-    future.whenDone(
-        done -> {
-          if (done.cancelled()) {
-            executorTask.cancel();
-          }
-        });
+    future.whenDone(done -> {
+      if (done.cancelled()) {
+        executorTask.cancel();
+      }
+    });
     events.pendingExternal.incrementAndGet();
     try {
       where.execute(executorTask.asCancellable());

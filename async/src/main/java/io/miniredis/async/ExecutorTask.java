@@ -74,12 +74,11 @@ final class ExecutorTask<T extends @Nullable Object> {
 
   private void finish(Runnable result) {
     EventLoop loop = future.loop;
-    loop.callIfOpen(
-        () -> {
-          loop.events.pendingExternal.decrementAndGet();
-          if (!future.done()) {
-            result.run();
-          }
-        });
+    loop.callIfOpen(() -> {
+      loop.events.pendingExternal.decrementAndGet();
+      if (!future.done()) {
+        result.run();
+      }
+    });
   }
 }

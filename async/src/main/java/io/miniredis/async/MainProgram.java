@@ -85,9 +85,8 @@ final class MainProgram {
   private static boolean callsExit(@Nullable Thread running) {
     return running != null
         && Arrays.stream(running.getStackTrace())
-            .anyMatch(
-                call ->
-                    call.getClassName().equals("java.lang.Runtime")
-                        && call.getMethodName().equals("exit"));
+            .anyMatch(call ->
+                call.getClassName().equals("java.lang.Runtime")
+                    && call.getMethodName().equals("exit"));
   }
 }

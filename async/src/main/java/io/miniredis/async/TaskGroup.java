@@ -118,14 +118,13 @@ public final class TaskGroup implements AsyncContext<TaskGroup> {
   public <T extends @Nullable Object> T start(AsyncContext.VoidBody<Future<T>> coroutine) {
     Future<T> started = parent().loop.createFuture();
     createTask(() -> coroutine.run(started))
-        .whenDone(
-            task -> {
-              if (!started.done()) {
-                started.setException(new RuntimeError(task + " ended before it had started"));
-                // The caller may be cancelled by now, and the group has the task's own failure.
-                started.markRetrieved();
-              }
-            });
+        .whenDone(task -> {
+          if (!started.done()) {
+            started.setException(new RuntimeError(task + " ended before it had started"));
+            // The caller may be cancelled by now, and the group has the task's own failure.
+            started.markRetrieved();
+          }
+        });
     return Async.shield(started).await();
   }
 

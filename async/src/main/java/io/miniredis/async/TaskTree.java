@@ -24,12 +24,11 @@ final class TaskTree {
     TaskTree tree = new TaskTree();
     roots.forEach(task -> tree.print(task, ""));
     // Tasks that await each other are below no root.
-    pending.forEach(
-        task -> {
-          if (!tree.printed.contains(task)) {
-            tree.print(task, "");
-          }
-        });
+    pending.forEach(task -> {
+      if (!tree.printed.contains(task)) {
+        tree.print(task, "");
+      }
+    });
     return tree.text.toString().stripTrailing();
   }
 

@@ -155,12 +155,11 @@ final class Wait {
       EventLoop loop, Future<T> future) {
     Future<@Nullable Void> released = new JoinFuture(loop, List.of(future));
     DoneCallback<T> callback =
-        future.whenDone(
-            done -> {
-              if (!released.done()) {
-                released.setResult(null);
-              }
-            });
+        future.whenDone(done -> {
+          if (!released.done()) {
+            released.setResult(null);
+          }
+        });
     try {
       future.cancel();
       released.await();

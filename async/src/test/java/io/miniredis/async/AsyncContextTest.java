@@ -46,54 +46,49 @@ class AsyncContextTest {
 
   @Test
   void nestedContextsAreExitedInReverseOrder() {
-    TestLoop.run(
-        () -> {
-          String result =
-              with(new Noting("a"), (String a) -> with(new Noting("b"), (String b) -> a + b));
-          assertThat(result).isEqualTo("ab");
-        });
+    TestLoop.run(() -> {
+      String result =
+          with(new Noting("a"), (String a) -> with(new Noting("b"), (String b) -> a + b));
+      assertThat(result).isEqualTo("ab");
+    });
     assertThat(seen).containsExactly("enter a", "enter b", "exit b", "exit a");
   }
 
   @Test
   void aexitGetsTheExceptionOfTheBodyWhichIsThrownOn() {
-    TestLoop.run(
-        () ->
-            assertThatThrownBy(
-                    () ->
-                        with(
-                            new Noting("a"),
-                            () -> {
-                              throw new IOException("disk");
-                            }))
-                .isInstanceOf(IOException.class));
+    TestLoop.run(() ->
+        assertThatThrownBy(() ->
+                with(
+                    new Noting("a"),
+                    () -> {
+                      throw new IOException("disk");
+                    }))
+            .isInstanceOf(IOException.class));
     assertThat(seen).containsExactly("enter a", "exit a disk");
   }
 
   @Test
   void anExitThatReturnsTrueSuppressesTheException() {
-    TestLoop.run(
-        () -> {
-          with(
-              new Noting("a", true),
-              () -> {
-                throw new IOException("disk");
-              });
-          seen.add("went on");
-        });
+    TestLoop.run(() -> {
+      with(
+          new Noting("a", true),
+          () -> {
+            throw new IOException("disk");
+          });
+      seen.add("went on");
+    });
     assertThat(seen).containsExactly("enter a", "exit a disk", "went on");
   }
 
   @Test
   void exitsRunWhenTheTaskIsCancelled() {
-    TestLoop.run(
-        () -> {
-          Task<?> task =
-              createTask(() -> with(new Noting("a"), () -> with(new Noting("b"), () -> sleep(60))));
-          sleep(1);
-          task.cancel("stop");
-          assertThatThrownBy(task::await).isInstanceOf(CancelledError.class);
-        });
+    TestLoop.run(() -> {
+      Task<?> task =
+          createTask(() -> with(new Noting("a"), () -> with(new Noting("b"), () -> sleep(60))));
+      sleep(1);
+      task.cancel("stop");
+      assertThatThrownBy(task::await).isInstanceOf(CancelledError.class);
+    });
     assertThat(seen).containsExactly("enter a", "enter b", "exit b stop", "exit a stop");
   }
 
@@ -111,17 +106,15 @@ class AsyncContextTest {
             throw new IOException("exit");
           }
         };
-    TestLoop.run(
-        () ->
-            assertThatThrownBy(
-                    () ->
-                        with(
-                            bad,
-                            () -> {
-                              throw new IllegalStateException("body");
-                            }))
-                .hasMessage("exit")
-                .satisfies(e -> assertThat(e.getSuppressed()[0]).hasMessage("body")));
+    TestLoop.run(() ->
+        assertThatThrownBy(() ->
+                with(
+                    bad,
+                    () -> {
+                      throw new IllegalStateException("body");
+                    }))
+            .hasMessage("exit")
+            .satisfies(e -> assertThat(e.getSuppressed()[0]).hasMessage("body")));
   }
 
   @Test
@@ -145,53 +138,48 @@ class AsyncContextTest {
 
   @Test
   void aStackExitsAllEntriesInReverseOrderDespiteExceptions() {
-    TestLoop.run(
-        () ->
-            assertThatThrownBy(
-                    () ->
-                        with(
-                            new AsyncExitStack(),
-                            stack -> {
-                              assertThat(stack.enterAsyncContext(new Noting("a"))).isEqualTo("a");
-                              stack.pushAsyncCallback(
-                                  () -> {
-                                    seen.add("callback");
-                                    throw new IOException("callback");
-                                  });
-                              stack.enterAsyncContext(new Noting("b"));
-                            }))
-                .hasMessage("callback"));
+    TestLoop.run(() ->
+        assertThatThrownBy(() ->
+                with(
+                    new AsyncExitStack(),
+                    stack -> {
+                      assertThat(stack.enterAsyncContext(new Noting("a"))).isEqualTo("a");
+                      stack.pushAsyncCallback(() -> {
+                        seen.add("callback");
+                        throw new IOException("callback");
+                      });
+                      stack.enterAsyncContext(new Noting("b"));
+                    }))
+            .hasMessage("callback"));
     assertThat(seen).containsExactly("enter a", "enter b", "exit b", "callback", "exit a callback");
   }
 
   @Test
   void aStackEntryMaySuppressTheException() {
-    TestLoop.run(
-        () ->
-            with(
-                new AsyncExitStack(),
-                (AsyncExitStack stack) -> {
-                  stack.enterAsyncContext(new Noting("outer"));
-                  stack.pushAsyncExit(problem -> problem instanceof IOException);
-                  throw new IOException("dealt with");
-                }));
+    TestLoop.run(() ->
+        with(
+            new AsyncExitStack(),
+            (AsyncExitStack stack) -> {
+              stack.enterAsyncContext(new Noting("outer"));
+              stack.pushAsyncExit(problem -> problem instanceof IOException);
+              throw new IOException("dealt with");
+            }));
     assertThat(seen).containsExactly("enter outer", "exit outer");
   }
 
   @Test
   void popAllKeepsTheEntriesForLater() {
-    TestLoop.run(
-        () -> {
-          AsyncExitStack[] kept = new AsyncExitStack[1];
-          with(
-              new AsyncExitStack(),
-              stack -> {
-                stack.enterAsyncContext(new Noting("a"));
-                kept[0] = stack.popAll();
-              });
-          assertThat(seen).containsExactly("enter a");
-          kept[0].aclose();
-        });
+    TestLoop.run(() -> {
+      AsyncExitStack[] kept = new AsyncExitStack[1];
+      with(
+          new AsyncExitStack(),
+          stack -> {
+            stack.enterAsyncContext(new Noting("a"));
+            kept[0] = stack.popAll();
+          });
+      assertThat(seen).containsExactly("enter a");
+      kept[0].aclose();
+    });
     assertThat(seen).containsExactly("enter a", "exit a");
   }
 }

@@ -14,13 +14,12 @@ class BusyLoopTest {
 
     public static void main(String[] args) {
       CountDownLatch ran = new CountDownLatch(1);
-      Async.run(
-          () -> {
-            Thread.ofVirtual().start(ran::countDown);
-            while (ran.getCount() > 0) {
-              sleep(0);
-            }
-          });
+      Async.run(() -> {
+        Thread.ofVirtual().start(ran::countDown);
+        while (ran.getCount() > 0) {
+          sleep(0);
+        }
+      });
       System.out.println("the other thread ran");
     }
   }
@@ -38,13 +37,12 @@ class BusyLoopTest {
     public static void main(String[] args) throws InterruptedException {
       CountDownLatch began = new CountDownLatch(1);
       Thread.ofVirtual()
-          .start(
-              () -> {
-                began.countDown();
-                while (!Thread.interrupted()) {
-                  Thread.onSpinWait();
-                }
-              });
+          .start(() -> {
+            began.countDown();
+            while (!Thread.interrupted()) {
+              Thread.onSpinWait();
+            }
+          });
       began.await();
       try (Runner runner = new Runner(EventLoop.newPlatformEventLoop())) {
         runner.run(() -> Async.await(Async.gather(() -> sleep(0), () -> sleep(0.001))));
@@ -67,14 +65,13 @@ class BusyLoopTest {
       try (LogCapture log = new LogCapture();
           Runner runner = new Runner()) {
         runner.getLoop().setDebug(true);
-        runner.run(
-            () -> {
-              Thread reader = Thread.ofPlatform().daemon().start(() -> awaitWarning(log));
-              Thread.ofVirtual().start(() -> calculateWhileAlive(reader));
-              while (reader.isAlive()) {
-                sleep(0.01);
-              }
-            });
+        runner.run(() -> {
+          Thread reader = Thread.ofPlatform().daemon().start(() -> awaitWarning(log));
+          Thread.ofVirtual().start(() -> calculateWhileAlive(reader));
+          while (reader.isAlive()) {
+            sleep(0.01);
+          }
+        });
         System.out.println(log.text());
       }
     }

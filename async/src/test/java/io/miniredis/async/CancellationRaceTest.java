@@ -26,14 +26,13 @@ class CancellationRaceTest {
     with(
         new TaskGroup(),
         group -> {
-          group.createTask(
-              () -> {
-                try {
-                  sleep(99);
-                } finally {
-                  sleep(1);
-                }
-              });
+          group.createTask(() -> {
+            try {
+              sleep(99);
+            } finally {
+              sleep(1);
+            }
+          });
           sleep(0.1);
           group.cancel();
           if (bodyWaits) {
@@ -45,33 +44,30 @@ class CancellationRaceTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void aTimeoutPassesAGroupThatHasCancelledItself(boolean bodyWaits) {
-    assertThatThrownBy(
-            () ->
-                TestLoop.run(
-                    () -> with(timeout(Duration.ofMillis(500)), () -> cancelledGroup(bodyWaits))))
+    assertThatThrownBy(() ->
+            TestLoop.run(
+                () -> with(timeout(Duration.ofMillis(500)), () -> cancelledGroup(bodyWaits))))
         .isInstanceOf(TimeoutError.class);
   }
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void aCancellationFromBeforeTheGroupDoesNotEndTheCleanup(boolean bodyWaits) {
-    TestLoop.run(
-        () -> {
-          Task<?> task =
-              createTask(
-                  () -> {
-                    try {
-                      sleep(99);
-                    } finally {
-                      cancelledGroup(bodyWaits);
-                      sleep(1);
-                      seen.add("clean");
-                    }
-                  });
-          sleep(1);
-          task.cancel();
-          assertThatThrownBy(task::await).isInstanceOf(CancelledError.class);
-        });
+    TestLoop.run(() -> {
+      Task<?> task =
+          createTask(() -> {
+            try {
+              sleep(99);
+            } finally {
+              cancelledGroup(bodyWaits);
+              sleep(1);
+              seen.add("clean");
+            }
+          });
+      sleep(1);
+      task.cancel();
+      assertThatThrownBy(task::await).isInstanceOf(CancelledError.class);
+    });
     assertThat(seen).containsExactly("clean");
   }
 
@@ -91,46 +87,41 @@ class CancellationRaceTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void aTimeoutReturnsAResultThatHasArrived(boolean inTask) {
-    Async.run(
-        () -> {
-          for (int i = 0; i < 2; i++) {
-            Future<String> job = lastMoment(inTask);
-            seen.add(Async.waitFor(job, Duration.ofMillis(1)));
-          }
-          sleep(0);
-        });
+    Async.run(() -> {
+      for (int i = 0; i < 2; i++) {
+        Future<String> job = lastMoment(inTask);
+        seen.add(Async.waitFor(job, Duration.ofMillis(1)));
+      }
+      sleep(0);
+    });
     assertThat(seen).containsExactly("job", "job");
   }
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void aCancelledTaskGetsTheResultAndEndsAtItsNextAwait(boolean inTask) {
-    Async.run(
-        () -> {
-          Task<?> task =
-              createTask(
-                  () -> {
-                    for (int i = 0; i < 3; i++) {
-                      seen.add(await(lastMoment(inTask)));
-                    }
-                  });
-          sleep(0);
-          sleep(0);
-          task.cancel();
-          assertThatThrownBy(task::await).isInstanceOf(CancelledError.class);
-        });
+    Async.run(() -> {
+      Task<?> task =
+          createTask(() -> {
+            for (int i = 0; i < 3; i++) {
+              seen.add(await(lastMoment(inTask)));
+            }
+          });
+      sleep(0);
+      sleep(0);
+      task.cancel();
+      assertThatThrownBy(task::await).isInstanceOf(CancelledError.class);
+    });
     assertThat(seen).containsExactly("job");
   }
 
   @Test
   void workThatAnExecutorGivesBackCanBeCancelled() {
-    Async.run(
-        () -> {
-          List<Runnable> queued = new ArrayList<>();
-          Future<String> work =
-              EventLoop.getRunningLoop().runInExecutor(queued::add, () -> "never");
-          ((FutureTask<?>) queued.get(0)).cancel(false);
-          assertThatThrownBy(work::await).isInstanceOf(CancelledError.class);
-        });
+    Async.run(() -> {
+      List<Runnable> queued = new ArrayList<>();
+      Future<String> work = EventLoop.getRunningLoop().runInExecutor(queued::add, () -> "never");
+      ((FutureTask<?>) queued.get(0)).cancel(false);
+      assertThatThrownBy(work::await).isInstanceOf(CancelledError.class);
+    });
   }
 }

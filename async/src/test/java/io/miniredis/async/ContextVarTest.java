@@ -18,84 +18,77 @@ class ContextVarTest {
 
   @Test
   void aTaskSeesItsCreatorsValuesAndKeepsItsOwn() {
-    TestLoop.run(
-        () -> {
-          user.set("main");
-          Task<?> task =
-              createTask(
-                  () -> {
-                    seen.add(user.get());
-                    user.set("task");
-                    sleep(0);
-                    seen.add(user.get());
-                  });
-          user.set("changed");
-          await(task);
-          seen.add(user.get());
-        });
+    TestLoop.run(() -> {
+      user.set("main");
+      Task<?> task =
+          createTask(() -> {
+            seen.add(user.get());
+            user.set("task");
+            sleep(0);
+            seen.add(user.get());
+          });
+      user.set("changed");
+      await(task);
+      seen.add(user.get());
+    });
     assertThat(seen).containsExactly("main", "task", "changed");
   }
 
   @Test
   void aCallbackGetsTheContextOfItsCaller() {
-    TestLoop.run(
-        () -> {
-          EventLoop loop = EventLoop.getRunningLoop();
-          user.set("first");
-          loop.callSoon(() -> seen.add(user.get()));
-          user.set("second");
-          loop.callSoon(() -> seen.add(user.get()));
-          sleep(0);
-        });
+    TestLoop.run(() -> {
+      EventLoop loop = EventLoop.getRunningLoop();
+      user.set("first");
+      loop.callSoon(() -> seen.add(user.get()));
+      user.set("second");
+      loop.callSoon(() -> seen.add(user.get()));
+      sleep(0);
+    });
     assertThat(seen).containsExactly("first", "second");
   }
 
   @Test
   void aThreadSeesACopy() {
-    TestLoop.run(
-        () -> {
-          user.set("main");
-          seen.add(
-              toThread(
-                  () -> {
-                    String before = user.get();
-                    user.set("thread");
-                    return before;
-                  }));
-          seen.add(user.get());
-        });
+    TestLoop.run(() -> {
+      user.set("main");
+      seen.add(
+          toThread(() -> {
+            String before = user.get();
+            user.set("thread");
+            return before;
+          }));
+      seen.add(user.get());
+    });
     assertThat(seen).containsExactly("main", "main");
   }
 
   @Test
   void resetRestoresThePreviousValueOnce() {
-    TestLoop.run(
-        () -> {
-          ContextVar.Token<String> first = user.set("a");
-          ContextVar.Token<String> second = user.set("b");
-          assertThat(second.oldValue()).isEqualTo("a");
-          user.reset(second);
-          assertThat(user.get()).isEqualTo("a");
-          assertThatThrownBy(() -> user.reset(second)).isInstanceOf(RuntimeError.class);
-          user.reset(first);
-          assertThatThrownBy(user::get)
-              .isInstanceOf(NoSuchElementException.class)
-              .hasMessageContaining("user");
-        });
+    TestLoop.run(() -> {
+      ContextVar.Token<String> first = user.set("a");
+      ContextVar.Token<String> second = user.set("b");
+      assertThat(second.oldValue()).isEqualTo("a");
+      user.reset(second);
+      assertThat(user.get()).isEqualTo("a");
+      assertThatThrownBy(() -> user.reset(second)).isInstanceOf(RuntimeError.class);
+      user.reset(first);
+      assertThatThrownBy(user::get)
+          .isInstanceOf(NoSuchElementException.class)
+          .hasMessageContaining("user");
+    });
   }
 
   @Test
   void aTokenOfAnotherVariableOrContextIsRefused() {
-    TestLoop.run(
-        () -> {
-          ContextVar.Token<String> token = user.set("a");
-          ContextVar<String> other = new ContextVar<>("other");
-          assertThatThrownBy(() -> other.reset(token)).isInstanceOf(IllegalArgumentException.class);
-          Task<?> task = createTask(() -> user.reset(token));
-          assertThatThrownBy(task::await)
-              .isInstanceOf(IllegalArgumentException.class)
-              .hasMessageContaining("different context");
-        });
+    TestLoop.run(() -> {
+      ContextVar.Token<String> token = user.set("a");
+      ContextVar<String> other = new ContextVar<>("other");
+      assertThatThrownBy(() -> other.reset(token)).isInstanceOf(IllegalArgumentException.class);
+      Task<?> task = createTask(() -> user.reset(token));
+      assertThatThrownBy(task::await)
+          .isInstanceOf(IllegalArgumentException.class)
+          .hasMessageContaining("different context");
+    });
   }
 
   @Test
@@ -103,11 +96,10 @@ class ContextVarTest {
     ContextVar<Integer> level = new ContextVar<>("level", 3);
     assertThat(level.get()).isEqualTo(3);
     assertThat(level.get(4)).isEqualTo(4);
-    TestLoop.run(
-        () -> {
-          level.set(5);
-          assertThat(level.get(4)).isEqualTo(5);
-        });
+    TestLoop.run(() -> {
+      level.set(5);
+      assertThat(level.get(4)).isEqualTo(5);
+    });
     assertThat(level.get()).isEqualTo(3);
   }
 
@@ -117,27 +109,24 @@ class ContextVarTest {
     context.run(() -> user.set("inside"));
     assertThat(context.get(user)).isEqualTo("inside");
     assertThat(user.get("nothing")).isEqualTo("nothing");
-    TestLoop.run(
-        () -> {
-          String read =
-              context.run(
-                  () -> {
-                    sleep(1);
-                    return user.get();
-                  });
-          assertThat(read).isEqualTo("inside");
-          assertThat(user.get("nothing")).isEqualTo("nothing");
-        });
+    TestLoop.run(() -> {
+      String read =
+          context.run(() -> {
+            sleep(1);
+            return user.get();
+          });
+      assertThat(read).isEqualTo("inside");
+      assertThat(user.get("nothing")).isEqualTo("nothing");
+    });
   }
 
   @Test
   void aTaskMayShareAGivenContext() {
-    TestLoop.run(
-        () -> {
-          Context shared = Context.current();
-          EventLoop loop = EventLoop.getRunningLoop();
-          await(loop.createTask(() -> user.set("by the task"), null, shared));
-          assertThat(user.get()).isEqualTo("by the task");
-        });
+    TestLoop.run(() -> {
+      Context shared = Context.current();
+      EventLoop loop = EventLoop.getRunningLoop();
+      await(loop.createTask(() -> user.set("by the task"), null, shared));
+      assertThat(user.get()).isEqualTo("by the task");
+    });
   }
 }

@@ -15,46 +15,42 @@ class CoroutineTest {
 
   @Test
   void nothingRunsBeforeItIsAwaited() {
-    TestLoop.run(
-        () -> {
-          Coroutine<Integer> coroutine = Coroutine.of(() -> seen.size());
-          seen.add("before");
-          assertThat(await(coroutine)).isEqualTo(1);
-        });
+    TestLoop.run(() -> {
+      Coroutine<Integer> coroutine = Coroutine.of(() -> seen.size());
+      seen.add("before");
+      assertThat(await(coroutine)).isEqualTo(1);
+    });
   }
 
   @Test
   void awaitingACoroutineRunsItInTheSameTaskWithoutAYield() {
-    TestLoop.run(
-        () -> {
-          Task<?> me = Async.currentTask();
-          EventLoop.getRunningLoop().callSoon(() -> seen.add("other"));
-          assertThat(await(Coroutine.of(() -> Async.currentTask()))).isSameAs(me);
-          assertThat(seen).isEmpty();
-        });
+    TestLoop.run(() -> {
+      Task<?> me = Async.currentTask();
+      EventLoop.getRunningLoop().callSoon(() -> seen.add("other"));
+      assertThat(await(Coroutine.of(() -> Async.currentTask()))).isSameAs(me);
+      assertThat(seen).isEmpty();
+    });
   }
 
   @Test
   void aCoroutineRunsOnce() {
-    TestLoop.run(
-        () -> {
-          Coroutine<Integer> coroutine = Coroutine.of(() -> 1);
-          await(coroutine);
-          assertThatThrownBy(() -> await(coroutine))
-              .isInstanceOf(RuntimeError.class)
-              .hasMessageContaining("cannot reuse an already awaited coroutine");
-          assertThatThrownBy(() -> await(createTask(coroutine))).isInstanceOf(RuntimeError.class);
-        });
+    TestLoop.run(() -> {
+      Coroutine<Integer> coroutine = Coroutine.of(() -> 1);
+      await(coroutine);
+      assertThatThrownBy(() -> await(coroutine))
+          .isInstanceOf(RuntimeError.class)
+          .hasMessageContaining("cannot reuse an already awaited coroutine");
+      assertThatThrownBy(() -> await(createTask(coroutine))).isInstanceOf(RuntimeError.class);
+    });
   }
 
   @Test
   void aClosedCoroutineDoesNotRun() {
-    TestLoop.run(
-        () -> {
-          Coroutine<Integer> coroutine = Coroutine.of(() -> 1);
-          coroutine.close();
-          assertThatThrownBy(() -> await(coroutine)).isInstanceOf(RuntimeError.class);
-        });
+    TestLoop.run(() -> {
+      Coroutine<Integer> coroutine = Coroutine.of(() -> 1);
+      coroutine.close();
+      assertThatThrownBy(() -> await(coroutine)).isInstanceOf(RuntimeError.class);
+    });
   }
 
   @Test
@@ -74,29 +70,27 @@ class CoroutineTest {
           sleep(1);
           return "twice";
         };
-    TestLoop.run(
-        () -> {
-          assertThat(await(twice)).isEqualTo("twice");
-          assertThat(await(twice)).isEqualTo("twice");
-          assertThat(TestLoop.elapsed()).hasSeconds(4);
-        });
+    TestLoop.run(() -> {
+      assertThat(await(twice)).isEqualTo("twice");
+      assertThat(await(twice)).isEqualTo("twice");
+      assertThat(TestLoop.elapsed()).hasSeconds(4);
+    });
   }
 
   @Test
   void debugModeReportsACoroutineThatWasNeverAwaited() {
-    Async.run(
-        () -> {
-          EventLoop loop = EventLoop.getRunningLoop();
-          loop.setDebug(true);
-          Future<String> reported = new Future<>();
-          loop.setExceptionHandler((l, problem) -> reported.setResult(problem.message()));
-          dropOne();
-          while (!reported.done()) {
-            System.gc();
-            sleep(0.01);
-          }
-          seen.add(await(reported));
-        });
+    Async.run(() -> {
+      EventLoop loop = EventLoop.getRunningLoop();
+      loop.setDebug(true);
+      Future<String> reported = new Future<>();
+      loop.setExceptionHandler((l, problem) -> reported.setResult(problem.message()));
+      dropOne();
+      while (!reported.done()) {
+        System.gc();
+        sleep(0.01);
+      }
+      seen.add(await(reported));
+    });
     assertThat(seen.get(0).toString()).startsWith("coroutine was never awaited: ");
   }
 

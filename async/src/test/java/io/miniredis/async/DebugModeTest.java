@@ -26,17 +26,15 @@ class DebugModeTest {
   @Test
   void logsCoroutinesAndCallbacksThatBlockTheLoop() throws Exception {
     String log =
-        LogCapture.during(
-            () ->
-                Async.run(
-                    () -> {
-                      EventLoop loop = debugging();
-                      loop.setSlowCallbackDuration(Duration.ofMillis(2));
-                      Task<?> hog = createTask("hog", () -> busy(5));
-                      loop.callSoon(() -> busy(5));
-                      await(hog);
-                      sleep(0);
-                    }));
+        LogCapture.during(() ->
+            Async.run(() -> {
+              EventLoop loop = debugging();
+              loop.setSlowCallbackDuration(Duration.ofMillis(2));
+              Task<?> hog = createTask("hog", () -> busy(5));
+              loop.callSoon(() -> busy(5));
+              await(hog);
+              sleep(0);
+            }));
     assertThat(log)
         .contains("name='hog'")
         .contains("<Handle")
@@ -46,16 +44,14 @@ class DebugModeTest {
   @Test
   void measuresFromTheMomentThatItIsTurnedOn() throws Exception {
     String log =
-        LogCapture.during(
-            () ->
-                Async.run(
-                    () -> {
-                      debugging();
-                      sleep(0);
-                      EventLoop.getRunningLoop().setDebug(false);
-                      EventLoop.getRunningLoop().callSoon(DebugModeTest::debugging);
-                      sleep(0);
-                    }));
+        LogCapture.during(() ->
+            Async.run(() -> {
+              debugging();
+              sleep(0);
+              EventLoop.getRunningLoop().setDebug(false);
+              EventLoop.getRunningLoop().callSoon(DebugModeTest::debugging);
+              sleep(0);
+            }));
     assertThat(log).doesNotContainPattern("for \\d{5,} ms");
   }
 
@@ -91,52 +87,50 @@ class DebugModeTest {
 
   @Test
   void refusesCallsFromAnotherThread() {
-    Async.run(
-        () -> {
-          EventLoop loop = debugging();
-          refused(() -> loop.callSoon(() -> {}));
-          refused(() -> loop.createTask(() -> {}));
-          refused(() -> loop.callLater(Duration.ZERO, () -> {}));
-          Task<?> sleeper = createTask(() -> sleep(60));
-          sleep(0);
-          refused(sleeper::cancel);
-          assertThat(sleeper.cancelling()).isZero();
-          sleeper.cancel();
-        });
+    Async.run(() -> {
+      EventLoop loop = debugging();
+      refused(() -> loop.callSoon(() -> {}));
+      refused(() -> loop.createTask(() -> {}));
+      refused(() -> loop.callLater(Duration.ZERO, () -> {}));
+      Task<?> sleeper = createTask(() -> sleep(60));
+      sleep(0);
+      refused(sleeper::cancel);
+      assertThat(sleeper.cancelling()).isZero();
+      sleeper.cancel();
+    });
   }
 
   @Test
   void aRefusedCallChangesNothing() {
-    Async.run(
-        () -> {
-          debugging();
-          Future<Integer> future = new Future<>();
-          Task<Integer> waiter = createTask(future::await);
-          Queue<Integer> queue = new Queue<>();
-          Task<Integer> getter = createTask(queue::get);
-          Lock lock = new Lock();
-          lock.acquire();
-          Task<?> locker = createTask(lock::acquire);
-          Event event = new Event();
-          Task<?> listener = createTask(event::await);
-          sleep(0);
-          refused(() -> future.setResult(1));
-          refused(() -> queue.putNowait(1));
-          refused(lock::release);
-          refused(event::set);
-          assertThat(future.done()).isFalse();
-          assertThat(queue.empty()).isTrue();
-          assertThat(lock.locked()).isTrue();
-          assertThat(event.isSet()).isFalse();
-          future.setResult(2);
-          queue.putNowait(3);
-          lock.release();
-          event.set();
-          assertThat(await(waiter)).isEqualTo(2);
-          assertThat(await(getter)).isEqualTo(3);
-          await(locker);
-          await(listener);
-        });
+    Async.run(() -> {
+      debugging();
+      Future<Integer> future = new Future<>();
+      Task<Integer> waiter = createTask(future::await);
+      Queue<Integer> queue = new Queue<>();
+      Task<Integer> getter = createTask(queue::get);
+      Lock lock = new Lock();
+      lock.acquire();
+      Task<?> locker = createTask(lock::acquire);
+      Event event = new Event();
+      Task<?> listener = createTask(event::await);
+      sleep(0);
+      refused(() -> future.setResult(1));
+      refused(() -> queue.putNowait(1));
+      refused(lock::release);
+      refused(event::set);
+      assertThat(future.done()).isFalse();
+      assertThat(queue.empty()).isTrue();
+      assertThat(lock.locked()).isTrue();
+      assertThat(event.isSet()).isFalse();
+      future.setResult(2);
+      queue.putNowait(3);
+      lock.release();
+      event.set();
+      assertThat(await(waiter)).isEqualTo(2);
+      assertThat(await(getter)).isEqualTo(3);
+      await(locker);
+      await(listener);
+    });
   }
 
   private static void refused(AsyncRunnable call) {

@@ -10,14 +10,12 @@ class ErrorReporterTest {
     private UnheardException() {}
 
     public static void main(String[] args) {
-      Async.run(
-          () -> {
-            Async.createTask(
-                () -> {
-                  throw new IllegalStateException("unheard");
-                });
-            Async.sleep(0);
-          });
+      Async.run(() -> {
+        Async.createTask(() -> {
+          throw new IllegalStateException("unheard");
+        });
+        Async.sleep(0);
+      });
     }
   }
 

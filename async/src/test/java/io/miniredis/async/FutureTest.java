@@ -17,167 +17,152 @@ class FutureTest {
 
   @Test
   void awaitReturnsAResultThatIsSetLater() {
-    TestLoop.run(
-        () -> {
-          Future<String> future = new Future<>();
-          EventLoop.getRunningLoop().callSoon(() -> future.setResult("later"));
-          assertThat(await(future)).isEqualTo("later");
-        });
+    TestLoop.run(() -> {
+      Future<String> future = new Future<>();
+      EventLoop.getRunningLoop().callSoon(() -> future.setResult("later"));
+      assertThat(await(future)).isEqualTo("later");
+    });
   }
 
   @Test
   void awaitingADoneFutureDoesNotYield() {
-    TestLoop.run(
-        () -> {
-          EventLoop.getRunningLoop().callSoon(() -> seen.add("other"));
-          Future<String> future = new Future<>();
-          future.setResult("at once");
-          assertThat(await(future)).isEqualTo("at once");
-          assertThat(seen).isEmpty();
-        });
+    TestLoop.run(() -> {
+      EventLoop.getRunningLoop().callSoon(() -> seen.add("other"));
+      Future<String> future = new Future<>();
+      future.setResult("at once");
+      assertThat(await(future)).isEqualTo("at once");
+      assertThat(seen).isEmpty();
+    });
   }
 
   @Test
   void aResultIsSetOnlyOnce() {
-    TestLoop.run(
-        () -> {
-          Future<Integer> future = new Future<>();
-          future.setResult(1);
-          assertThatThrownBy(() -> future.setResult(2))
-              .isInstanceOf(InvalidStateError.class)
-              .hasMessageContaining("only once");
-          assertThatThrownBy(() -> future.setException(new IOException()))
-              .isInstanceOf(InvalidStateError.class);
-          assertThat(future.result()).isEqualTo(1);
-        });
+    TestLoop.run(() -> {
+      Future<Integer> future = new Future<>();
+      future.setResult(1);
+      assertThatThrownBy(() -> future.setResult(2))
+          .isInstanceOf(InvalidStateError.class)
+          .hasMessageContaining("only once");
+      assertThatThrownBy(() -> future.setException(new IOException()))
+          .isInstanceOf(InvalidStateError.class);
+      assertThat(future.result()).isEqualTo(1);
+    });
   }
 
   @Test
   void resultAndExceptionOfAPendingFutureAreInvalidState() {
-    TestLoop.run(
-        () -> {
-          Future<Integer> future = new Future<>();
-          assertThatThrownBy(future::result)
-              .isInstanceOf(InvalidStateError.class)
-              .hasMessageContaining("await it");
-          assertThatThrownBy(future::exception).isInstanceOf(InvalidStateError.class);
-        });
+    TestLoop.run(() -> {
+      Future<Integer> future = new Future<>();
+      assertThatThrownBy(future::result)
+          .isInstanceOf(InvalidStateError.class)
+          .hasMessageContaining("await it");
+      assertThatThrownBy(future::exception).isInstanceOf(InvalidStateError.class);
+    });
   }
 
   @Test
   void aCheckedExceptionIsThrownUnchanged() {
     IOException thrown = new IOException("disk");
-    TestLoop.run(
-        () -> {
-          Future<Integer> future = new Future<>();
-          future.setException(thrown);
-          assertThat(future.exception()).isSameAs(thrown);
-          try {
-            await(future, IOException.class);
-          } catch (IOException caught) {
-            seen.add(caught);
-          }
-        });
+    TestLoop.run(() -> {
+      Future<Integer> future = new Future<>();
+      future.setException(thrown);
+      assertThat(future.exception()).isSameAs(thrown);
+      try {
+        await(future, IOException.class);
+      } catch (IOException caught) {
+        seen.add(caught);
+      }
+    });
     assertThat(seen).containsExactly(thrown);
   }
 
   @Test
   void resultOfACancelledFutureIsCancelledErrorWithItsMessage() {
-    TestLoop.run(
-        () -> {
-          Future<Integer> future = new Future<>();
-          assertThat(future.cancel("no more")).isTrue();
-          assertThat(future.cancel()).isFalse();
-          assertThat(future.cancelled()).isTrue();
-          assertThat(future.done()).isTrue();
-          assertThatThrownBy(future::result)
-              .isInstanceOf(CancelledError.class)
-              .hasMessage("no more");
-          assertThatThrownBy(future::exception).isInstanceOf(CancelledError.class);
-          assertThatThrownBy(() -> future.setResult(1)).isInstanceOf(InvalidStateError.class);
-        });
+    TestLoop.run(() -> {
+      Future<Integer> future = new Future<>();
+      assertThat(future.cancel("no more")).isTrue();
+      assertThat(future.cancel()).isFalse();
+      assertThat(future.cancelled()).isTrue();
+      assertThat(future.done()).isTrue();
+      assertThatThrownBy(future::result).isInstanceOf(CancelledError.class).hasMessage("no more");
+      assertThatThrownBy(future::exception).isInstanceOf(CancelledError.class);
+      assertThatThrownBy(() -> future.setResult(1)).isInstanceOf(InvalidStateError.class);
+    });
   }
 
   @Test
   void callbacksAreCalledInOrderInTheNextIteration() {
-    TestLoop.run(
-        () -> {
-          Future<Integer> future = new Future<>();
-          future.addDoneCallback(f -> seen.add("first " + f.result()));
-          future.addDoneCallback(f -> seen.add("second"));
-          future.setResult(7);
-          seen.add("set");
-          sleep(0);
-          future.addDoneCallback(f -> seen.add("late"));
-          seen.add("added");
-          sleep(0);
-        });
+    TestLoop.run(() -> {
+      Future<Integer> future = new Future<>();
+      future.addDoneCallback(f -> seen.add("first " + f.result()));
+      future.addDoneCallback(f -> seen.add("second"));
+      future.setResult(7);
+      seen.add("set");
+      sleep(0);
+      future.addDoneCallback(f -> seen.add("late"));
+      seen.add("added");
+      sleep(0);
+    });
     assertThat(seen).containsExactly("set", "first 7", "second", "added", "late");
   }
 
   @Test
   void removeDoneCallbackRemovesAllEqualCallbacks() {
-    TestLoop.run(
-        () -> {
-          Future<Integer> future = new Future<>();
-          Consumer<Future<Integer>> callback = f -> seen.add("called");
-          future.addDoneCallback(callback);
-          future.addDoneCallback(f -> seen.add("other"));
-          future.addDoneCallback(callback);
-          assertThat(future.removeDoneCallback(callback)).isEqualTo(2);
-          assertThat(future.removeDoneCallback(callback)).isZero();
-          future.setResult(1);
-          sleep(0);
-        });
+    TestLoop.run(() -> {
+      Future<Integer> future = new Future<>();
+      Consumer<Future<Integer>> callback = f -> seen.add("called");
+      future.addDoneCallback(callback);
+      future.addDoneCallback(f -> seen.add("other"));
+      future.addDoneCallback(callback);
+      assertThat(future.removeDoneCallback(callback)).isEqualTo(2);
+      assertThat(future.removeDoneCallback(callback)).isZero();
+      future.setResult(1);
+      sleep(0);
+    });
     assertThat(seen).containsExactly("other");
   }
 
   @Test
   void aFailingCallbackGoesToTheExceptionHandlerAndStopsNoOther() {
-    TestLoop.run(
-        () -> {
-          EventLoop.getRunningLoop()
-              .setExceptionHandler((loop, problem) -> seen.add(problem.exception().getMessage()));
-          Future<Integer> future = new Future<>();
-          future.addDoneCallback(
-              f -> {
-                throw new IllegalStateException("bad callback");
-              });
-          future.addDoneCallback(f -> seen.add("next"));
-          future.setResult(1);
-          sleep(0);
-        });
+    TestLoop.run(() -> {
+      EventLoop.getRunningLoop()
+          .setExceptionHandler((loop, problem) -> seen.add(problem.exception().getMessage()));
+      Future<Integer> future = new Future<>();
+      future.addDoneCallback(f -> {
+        throw new IllegalStateException("bad callback");
+      });
+      future.addDoneCallback(f -> seen.add("next"));
+      future.setResult(1);
+      sleep(0);
+    });
     assertThat(seen).containsExactly("bad callback", "next");
   }
 
   @Test
   void allWaitersAreWokenInTheirOrder() {
-    TestLoop.run(
-        () -> {
-          Future<Integer> future = new Future<>();
-          for (int i = 0; i < 5; i++) {
-            int number = i;
-            createTask(
-                () -> {
-                  await(future);
-                  seen.add(number);
-                });
-          }
-          sleep(0);
-          future.setResult(1);
-          sleep(0);
+    TestLoop.run(() -> {
+      Future<Integer> future = new Future<>();
+      for (int i = 0; i < 5; i++) {
+        int number = i;
+        createTask(() -> {
+          await(future);
+          seen.add(number);
         });
+      }
+      sleep(0);
+      future.setResult(1);
+      sleep(0);
+    });
     assertThat(seen).containsExactly(0, 1, 2, 3, 4);
   }
 
   @Test
   void stopAsyncIterationIsNoException() {
-    TestLoop.run(
-        () -> {
-          Future<Integer> future = new Future<>();
-          assertThatThrownBy(() -> future.setException(new StopAsyncIteration()))
-              .isInstanceOf(IllegalArgumentException.class);
-        });
+    TestLoop.run(() -> {
+      Future<Integer> future = new Future<>();
+      assertThatThrownBy(() -> future.setException(new StopAsyncIteration()))
+          .isInstanceOf(IllegalArgumentException.class);
+    });
   }
 
   @Test
@@ -195,20 +180,19 @@ class FutureTest {
 
   @Test
   void anUnretrievedExceptionIsReportedWhenItsTaskIsCollected() {
-    Async.run(
-        () -> {
-          Future<String> reported = new Future<>();
-          EventLoop.getRunningLoop()
-              .setExceptionHandler((l, problem) -> reported.setResult(problem.message()));
-          failingTask();
-          sleep(0);
-          sleep(0);
-          while (!reported.done()) {
-            System.gc();
-            sleep(0.01);
-          }
-          seen.add(await(reported));
-        });
+    Async.run(() -> {
+      Future<String> reported = new Future<>();
+      EventLoop.getRunningLoop()
+          .setExceptionHandler((l, problem) -> reported.setResult(problem.message()));
+      failingTask();
+      sleep(0);
+      sleep(0);
+      while (!reported.done()) {
+        System.gc();
+        sleep(0.01);
+      }
+      seen.add(await(reported));
+    });
     assertThat(seen).containsExactly("exception of task lost was never retrieved");
   }
 
@@ -222,14 +206,13 @@ class FutureTest {
 
   @Test
   void awaitingInACallbackIsAnErrorWithARemedy() {
-    TestLoop.run(
-        () -> {
-          EventLoop loop = EventLoop.getRunningLoop();
-          loop.setExceptionHandler((l, problem) -> seen.add(problem.exception().getMessage()));
-          loop.callSoon(() -> sleep(1));
-          loop.callSoon(() -> await(new Future<>(loop)));
-          sleep(0);
-        });
+    TestLoop.run(() -> {
+      EventLoop loop = EventLoop.getRunningLoop();
+      loop.setExceptionHandler((l, problem) -> seen.add(problem.exception().getMessage()));
+      loop.callSoon(() -> sleep(1));
+      loop.callSoon(() -> await(new Future<>(loop)));
+      sleep(0);
+    });
     assertThat(seen)
         .containsExactly(
             "sleep in a callback: only a coroutine can wait; start one there with createTask",
@@ -239,26 +222,24 @@ class FutureTest {
   @Test
   void aFutureOfAnotherLoopCannotBeAwaited() {
     try (EventLoop other = TestLoop.newEventLoop()) {
-      TestLoop.run(
-          () ->
-              assertThatThrownBy(() -> await(other.createFuture()))
-                  .isInstanceOf(RuntimeError.class)
-                  .hasMessageContaining("different loop")
-                  .hasMessageContaining("runCoroutineThreadsafe"));
+      TestLoop.run(() ->
+          assertThatThrownBy(() -> await(other.createFuture()))
+              .isInstanceOf(RuntimeError.class)
+              .hasMessageContaining("different loop")
+              .hasMessageContaining("runCoroutineThreadsafe"));
     }
   }
 
   @Test
   void toStringShowsTheState() {
-    TestLoop.run(
-        () -> {
-          Future<Integer> future = new Future<>();
-          assertThat(future).hasToString("<Future pending>");
-          future.setResult(3);
-          assertThat(future).hasToString("<Future finished result=3>");
-          Future<Integer> cancelled = new Future<>();
-          cancelled.cancel();
-          assertThat(cancelled).hasToString("<Future cancelled>");
-        });
+    TestLoop.run(() -> {
+      Future<Integer> future = new Future<>();
+      assertThat(future).hasToString("<Future pending>");
+      future.setResult(3);
+      assertThat(future).hasToString("<Future finished result=3>");
+      Future<Integer> cancelled = new Future<>();
+      cancelled.cancel();
+      assertThat(cancelled).hasToString("<Future cancelled>");
+    });
   }
 }

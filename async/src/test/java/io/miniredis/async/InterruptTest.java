@@ -29,18 +29,16 @@ class InterruptTest {
 
   @Test
   void cancelsMainAndClearsTheFlag() {
-    assertThatThrownBy(
-            () ->
-                Async.run(
-                    () -> {
-                      createTask(caller::interrupt);
-                      try {
-                        sleepForEver();
-                      } finally {
-                        sleep(0);
-                        seen.add("cleaned up");
-                      }
-                    }))
+    assertThatThrownBy(() ->
+            Async.run(() -> {
+              createTask(caller::interrupt);
+              try {
+                sleepForEver();
+              } finally {
+                sleep(0);
+                seen.add("cleaned up");
+              }
+            }))
         .isInstanceOf(CancelledError.class);
     assertThat(seen).containsExactly("cleaned up");
     assertThat(caller.isInterrupted()).isFalse();
@@ -49,11 +47,10 @@ class InterruptTest {
 
   @Test
   void isHandledWhenMainCatchesTheCancellation() {
-    Async.run(
-        () -> {
-          createTask(caller::interrupt);
-          assertThatThrownBy(InterruptTest::sleepForEver).isInstanceOf(CancelledError.class);
-        });
+    Async.run(() -> {
+      createTask(caller::interrupt);
+      assertThatThrownBy(InterruptTest::sleepForEver).isInstanceOf(CancelledError.class);
+    });
     assertThat(caller.isInterrupted()).isFalse();
   }
 
@@ -73,17 +70,15 @@ class InterruptTest {
   @Test
   void endsABlockingCallTheSecondTime() {
     Thread interrupter = Thread.ofPlatform().unstarted(this::interruptUntilSeen);
-    assertThatThrownBy(
-            () ->
-                Async.run(
-                    () -> {
-                      interrupter.start();
-                      try {
-                        new CountDownLatch(1).await();
-                      } finally {
-                        seen.add("ended");
-                      }
-                    }))
+    assertThatThrownBy(() ->
+            Async.run(() -> {
+              interrupter.start();
+              try {
+                new CountDownLatch(1).await();
+              } finally {
+                seen.add("ended");
+              }
+            }))
         .isInstanceOfAny(InterruptedException.class, CancelledError.class);
     while (interrupter.isAlive()) { // its last interrupt must not reach the next test
       Thread.onSpinWait();
@@ -94,40 +89,36 @@ class InterruptTest {
   @Test
   void inTheLastStepOfARunDoesNotStopTheNextRun() {
     try (EventLoop loop = EventLoop.newEventLoop()) {
-      loop.callSoon(
-          () -> {
-            loop.stop();
-            caller.interrupt();
-            while (caller.isInterrupted()) {
-              Thread.onSpinWait();
-            }
-          });
+      loop.callSoon(() -> {
+        loop.stop();
+        caller.interrupt();
+        while (caller.isInterrupted()) {
+          Thread.onSpinWait();
+        }
+      });
       assertThatThrownBy(loop::runForever).isInstanceOf(CancelledError.class);
-      loop.runUntilComplete(
-          () -> {
-            sleep(0);
-            seen.add("cleaned up");
-          });
+      loop.runUntilComplete(() -> {
+        sleep(0);
+        seen.add("cleaned up");
+      });
     }
     assertThat(seen).containsExactly("cleaned up");
   }
 
   @Test
   void aStopInTheLastStepOfMainDoesNotCutTheCleanUpShort() {
-    Async.run(
-        () -> {
-          createTask(
-              () -> {
-                try {
-                  sleepForEver();
-                } finally {
-                  sleep(0);
-                  seen.add("cleaned up");
-                }
-              });
+    Async.run(() -> {
+      createTask(() -> {
+        try {
+          sleepForEver();
+        } finally {
           sleep(0);
-          EventLoop.getRunningLoop().stop();
-        });
+          seen.add("cleaned up");
+        }
+      });
+      sleep(0);
+      EventLoop.getRunningLoop().stop();
+    });
     assertThat(seen).containsExactly("cleaned up");
   }
 
@@ -140,13 +131,11 @@ class InterruptTest {
 
   @Test
   void endsATaskThatSwallowsItsCancellation() {
-    assertThatThrownBy(
-            () ->
-                Async.run(
-                    () -> {
-                      createTask(this::swallowCancellation);
-                      sleep(0);
-                    }))
+    assertThatThrownBy(() ->
+            Async.run(() -> {
+              createTask(this::swallowCancellation);
+              sleep(0);
+            }))
         .isInstanceOf(CancelledError.class);
   }
 
@@ -161,14 +150,12 @@ class InterruptTest {
 
   @Test
   void cancellingToThreadInterruptsTheThread() {
-    Async.run(
-        () -> {
-          CompletableFuture<Boolean> began = new CompletableFuture<>();
-          Task<?> job = createTask(() -> toThread(() -> blockUntilInterrupted(began)));
-          await(wrapFuture(began));
-          assertThatThrownBy(() -> waitFor(job, Duration.ofMillis(1)))
-              .isInstanceOf(TimeoutError.class);
-        });
+    Async.run(() -> {
+      CompletableFuture<Boolean> began = new CompletableFuture<>();
+      Task<?> job = createTask(() -> toThread(() -> blockUntilInterrupted(began)));
+      await(wrapFuture(began));
+      assertThatThrownBy(() -> waitFor(job, Duration.ofMillis(1))).isInstanceOf(TimeoutError.class);
+    });
     assertThat(seen).containsExactly("interrupted");
   }
 
@@ -186,15 +173,14 @@ class InterruptTest {
 
   @Test
   void theInterruptOfACancelledJobDoesNotReachTheNextJobOfTheThread() {
-    Async.run(
-        () -> {
-          for (int i = 0; i < 100; i++) {
-            Task<?> job = createTask(() -> toThread(() -> {}));
-            sleep(0);
-            job.cancel();
-            toThread(() -> seen.add(Thread.currentThread().isInterrupted()));
-          }
-        });
+    Async.run(() -> {
+      for (int i = 0; i < 100; i++) {
+        Task<?> job = createTask(() -> toThread(() -> {}));
+        sleep(0);
+        job.cancel();
+        toThread(() -> seen.add(Thread.currentThread().isInterrupted()));
+      }
+    });
     assertThat(seen).hasSize(100).containsOnly(false);
   }
 
@@ -202,13 +188,12 @@ class InterruptTest {
   void aThreadThatIgnoresItsInterruptIsLeftAlone() {
     CountDownLatch release = new CountDownLatch(1);
     EventLoop loop = EventLoop.newEventLoop();
-    loop.runUntilComplete(
-        () -> {
-          Future<?> stubborn = loop.runInExecutor(null, () -> awaitIgnoringInterrupts(release));
-          sleep(0);
-          stubborn.cancel();
-          await(loop.shutdownDefaultExecutor(Duration.ofMillis(1)));
-        });
+    loop.runUntilComplete(() -> {
+      Future<?> stubborn = loop.runInExecutor(null, () -> awaitIgnoringInterrupts(release));
+      sleep(0);
+      stubborn.cancel();
+      await(loop.shutdownDefaultExecutor(Duration.ofMillis(1)));
+    });
     loop.close();
     release.countDown();
   }

@@ -16,16 +16,15 @@ class MainProgramTest {
     private Waiting() {}
 
     public static void main(String[] args) {
-      Async.runMain(
-          () -> {
-            try {
-              System.out.println("ready");
-              Async.sleep(60);
-            } finally {
-              Async.sleep(0.01);
-              System.out.println("cleaned up");
-            }
-          });
+      Async.runMain(() -> {
+        try {
+          System.out.println("ready");
+          Async.sleep(60);
+        } finally {
+          Async.sleep(0.01);
+          System.out.println("cleaned up");
+        }
+      });
     }
   }
 
@@ -36,15 +35,14 @@ class MainProgramTest {
     public static void main(String[] args) {
       // The JVM does not wait for this handler after a signal.
       Thread.currentThread().setUncaughtExceptionHandler((thread, problem) -> {});
-      Async.runMain(
-          () -> {
-            try {
-              System.out.println("ready");
-              Async.sleep(60);
-            } catch (CancelledError signal) {
-              throw new IllegalStateException("not saved", signal);
-            }
-          });
+      Async.runMain(() -> {
+        try {
+          System.out.println("ready");
+          Async.sleep(60);
+        } catch (CancelledError signal) {
+          throw new IllegalStateException("not saved", signal);
+        }
+      });
     }
   }
 
@@ -54,15 +52,14 @@ class MainProgramTest {
 
     public static void main(String[] args) {
       new MainProgram(Duration.ofSeconds(1))
-          .run(
-              () -> {
-                try {
-                  System.out.println("ready");
-                  new CountDownLatch(1).await();
-                } finally {
-                  System.out.println("cleaned up");
-                }
-              });
+          .run(() -> {
+            try {
+              System.out.println("ready");
+              new CountDownLatch(1).await();
+            } finally {
+              System.out.println("cleaned up");
+            }
+          });
     }
   }
 

@@ -32,51 +32,48 @@ class ManyWaitersTest {
   /** Every lock, queue and stream keeps its waiters in a {@link WaiterQueue}. */
   @Test
   void aQueueOfWaitersIsNeverSearched() {
-    TestLoop.run(
-        () -> {
-          WaiterQueue queue = new WaiterQueue();
-          List<WaiterQueue.Waiter> waiters = new ArrayList<>();
-          for (int i = 0; i < WAITERS; i++) {
-            waiters.add(queue.enqueue());
-          }
-          waiters.subList(0, WAITERS / 2).forEach(Future::cancel);
-          for (int i = 0; i < WAITERS / 2; i++) {
-            assertThat(queue.isAnyoneWaiting() && queue.wakeNext()).isTrue();
-          }
-          shuffled(waiters.subList(WAITERS / 2, WAITERS)).forEach(queue::await);
-          assertThat(queue.isAnyoneWaiting()).isFalse();
-          assertThat(queue.size()).isEqualTo(WAITERS / 2);
-        });
+    TestLoop.run(() -> {
+      WaiterQueue queue = new WaiterQueue();
+      List<WaiterQueue.Waiter> waiters = new ArrayList<>();
+      for (int i = 0; i < WAITERS; i++) {
+        waiters.add(queue.enqueue());
+      }
+      waiters.subList(0, WAITERS / 2).forEach(Future::cancel);
+      for (int i = 0; i < WAITERS / 2; i++) {
+        assertThat(queue.isAnyoneWaiting() && queue.wakeNext()).isTrue();
+      }
+      shuffled(waiters.subList(WAITERS / 2, WAITERS)).forEach(queue::await);
+      assertThat(queue.isAnyoneWaiting()).isFalse();
+      assertThat(queue.size()).isEqualTo(WAITERS / 2);
+    });
   }
 
   @Test
   void theWaitersOfAFutureAreNeverSearched() {
-    TestLoop.run(
-        () -> {
-          Future<String> shared = new Future<>();
-          List<Future<String>> shields = new ArrayList<>();
-          for (int i = 0; i < WAITERS; i++) {
-            shields.add(Async.shield(shared));
-          }
-          shuffled(shields.subList(1, WAITERS)).forEach(Future::cancel);
-          shared.setResult("done");
-          assertThat(await(shields.getFirst())).isEqualTo("done");
-        });
+    TestLoop.run(() -> {
+      Future<String> shared = new Future<>();
+      List<Future<String>> shields = new ArrayList<>();
+      for (int i = 0; i < WAITERS; i++) {
+        shields.add(Async.shield(shared));
+      }
+      shuffled(shields.subList(1, WAITERS)).forEach(Future::cancel);
+      shared.setResult("done");
+      assertThat(await(shields.getFirst())).isEqualTo("done");
+    });
   }
 
   @Test
   void aSemaphoreKeepsItsPermitsWhenAllWaitersAreCancelled() {
-    TestLoop.run(
-        () -> {
-          Semaphore semaphore = new Semaphore(10);
-          List<Task<?>> tasks = new ArrayList<>();
-          for (int i = 0; i < 2000; i++) {
-            tasks.add(createTask(() -> Async.with(semaphore, () -> sleep(100))));
-          }
-          sleep(1);
-          shuffled(tasks).forEach(Task::cancel);
-          await(gather(true, tasks));
-          assertThat(semaphore).hasToString("<Semaphore unlocked, value:10, waiters:0>");
-        });
+    TestLoop.run(() -> {
+      Semaphore semaphore = new Semaphore(10);
+      List<Task<?>> tasks = new ArrayList<>();
+      for (int i = 0; i < 2000; i++) {
+        tasks.add(createTask(() -> Async.with(semaphore, () -> sleep(100))));
+      }
+      sleep(1);
+      shuffled(tasks).forEach(Task::cancel);
+      await(gather(true, tasks));
+      assertThat(semaphore).hasToString("<Semaphore unlocked, value:10, waiters:0>");
+    });
   }
 }

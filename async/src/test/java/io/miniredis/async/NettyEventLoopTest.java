@@ -27,46 +27,44 @@ class NettyEventLoopTest {
   @Test
   void channelsOfBothSidesLiveInOneLoop() {
     List<String> seen = new ArrayList<>();
-    Async.run(
-        () -> {
-          EventLoop loop = EventLoop.getRunningLoop();
-          Future<String> answer = loop.createFuture();
-          Channel server =
-              new ServerBootstrap()
-                  .group(loop.netty())
-                  .channel(NioServerSocketChannel.class)
-                  .childHandler(initializer(new Echo()))
-                  .bind(InetAddress.getLoopbackAddress(), 0)
-                  .channel();
-          while (!server.isActive()) {
-            sleep(0);
-          }
-          Channel client =
-              new Bootstrap()
-                  .group(loop.netty())
-                  .channel(NioSocketChannel.class)
-                  .handler(initializer(new Answer(answer)))
-                  .connect((InetSocketAddress) server.localAddress())
-                  .channel();
-          while (!client.isActive()) {
-            sleep(0.001);
-          }
-          client.writeAndFlush(Unpooled.copiedBuffer("ping", StandardCharsets.US_ASCII));
-          seen.add(await(answer));
-        });
+    Async.run(() -> {
+      EventLoop loop = EventLoop.getRunningLoop();
+      Future<String> answer = loop.createFuture();
+      Channel server =
+          new ServerBootstrap()
+              .group(loop.netty())
+              .channel(NioServerSocketChannel.class)
+              .childHandler(initializer(new Echo()))
+              .bind(InetAddress.getLoopbackAddress(), 0)
+              .channel();
+      while (!server.isActive()) {
+        sleep(0);
+      }
+      Channel client =
+          new Bootstrap()
+              .group(loop.netty())
+              .channel(NioSocketChannel.class)
+              .handler(initializer(new Answer(answer)))
+              .connect((InetSocketAddress) server.localAddress())
+              .channel();
+      while (!client.isActive()) {
+        sleep(0.001);
+      }
+      client.writeAndFlush(Unpooled.copiedBuffer("ping", StandardCharsets.US_ASCII));
+      seen.add(await(answer));
+    });
     assertThat(seen).containsExactly("ping");
   }
 
   @Test
   void nettysTimersFollowTheLoopsClock() {
     List<String> seen = new ArrayList<>();
-    Async.run(
-        () -> {
-          EventLoop loop = EventLoop.getRunningLoop();
-          Future<String> fired = loop.createFuture();
-          loop.netty().schedule(() -> fired.setResult("fired"), 5, TimeUnit.MILLISECONDS);
-          seen.add(await(fired));
-        });
+    Async.run(() -> {
+      EventLoop loop = EventLoop.getRunningLoop();
+      Future<String> fired = loop.createFuture();
+      loop.netty().schedule(() -> fired.setResult("fired"), 5, TimeUnit.MILLISECONDS);
+      seen.add(await(fired));
+    });
     assertThat(seen).containsExactly("fired");
   }
 
@@ -74,16 +72,15 @@ class NettyEventLoopTest {
   void callSoonThreadsafeWakesALoopThatWaitsForChannels() throws InterruptedException {
     List<String> seen = new ArrayList<>();
     List<Thread> threads = new ArrayList<>();
-    Async.run(
-        () -> {
-          EventLoop loop = EventLoop.getRunningLoop();
-          Future<String> called = loop.createFuture();
-          loop.netty();
-          threads.add(
-              Thread.startVirtualThread(
-                  () -> loop.callSoonThreadsafe(() -> called.setResult("called"))));
-          seen.add(await(called));
-        });
+    Async.run(() -> {
+      EventLoop loop = EventLoop.getRunningLoop();
+      Future<String> called = loop.createFuture();
+      loop.netty();
+      threads.add(
+          Thread.startVirtualThread(
+              () -> loop.callSoonThreadsafe(() -> called.setResult("called"))));
+      seen.add(await(called));
+    });
     threads.get(0).join();
     assertThat(seen).containsExactly("called");
   }

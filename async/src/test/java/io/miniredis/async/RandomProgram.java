@@ -277,14 +277,13 @@ final class RandomProgram {
   }
 
   private static AsyncGenerator<Integer> yieldingInAGroup(AsyncRunnable task) {
-    return AsyncGenerator.of(
-        out ->
-            with(
-                new TaskGroup(),
-                group -> {
-                  group.createTask(task);
-                  out.yield(1);
-                }));
+    return AsyncGenerator.of(out ->
+        with(
+            new TaskGroup(),
+            group -> {
+              group.createTask(task);
+              out.yield(1);
+            }));
   }
 
   private static String describe(Throwable problem) {
@@ -308,22 +307,20 @@ final class RandomProgram {
   }
 
   private Coroutine<Integer> failing(int who, int seconds) {
-    return Coroutine.of(
-        () -> {
-          await(napping(who, seconds, seconds));
-          throw new IllegalStateException();
-        });
+    return Coroutine.of(() -> {
+      await(napping(who, seconds, seconds));
+      throw new IllegalStateException();
+    });
   }
 
   private Coroutine<Integer> napping(int who, int seconds, int result) {
-    return Coroutine.of(
-        () -> {
-          try {
-            sleep(seconds);
-          } finally {
-            log(who, "nap " + result + " over");
-          }
-          return result;
-        });
+    return Coroutine.of(() -> {
+      try {
+        sleep(seconds);
+      } finally {
+        log(who, "nap " + result + " over");
+      }
+      return result;
+    });
   }
 }

@@ -17,20 +17,18 @@ class RunnerTest {
 
   @Test
   void runCancelsAndAwaitsTheRemainingTasksAtItsEnd() {
-    TestLoop.run(
-        () -> {
-          createTask(
-              () -> {
-                try {
-                  sleep(60);
-                } finally {
-                  sleep(1);
-                  seen.add("cleaned up");
-                }
-              });
-          sleep(0);
-          seen.add("main ends");
-        });
+    TestLoop.run(() -> {
+      createTask(() -> {
+        try {
+          sleep(60);
+        } finally {
+          sleep(1);
+          seen.add("cleaned up");
+        }
+      });
+      sleep(0);
+      seen.add("main ends");
+    });
     assertThat(seen).containsExactly("main ends", "cleaned up");
   }
 
@@ -39,19 +37,17 @@ class RunnerTest {
     EventLoop loop = TestLoop.newEventLoop();
     loop.setExceptionHandler((l, problem) -> seen.add(problem.exception().getMessage()));
     try (Runner runner = new Runner(loop)) {
-      runner.run(
-          () -> {
-            createTask(
-                () -> {
-                  try {
-                    sleep(60);
-                  } catch (CancelledError cancelled) {
-                    throw new IOException("clean-up failed");
-                  }
-                });
-            sleep(0);
-            return 0;
-          });
+      runner.run(() -> {
+        createTask(() -> {
+          try {
+            sleep(60);
+          } catch (CancelledError cancelled) {
+            throw new IOException("clean-up failed");
+          }
+        });
+        sleep(0);
+        return 0;
+      });
     }
     assertThat(seen).containsExactly("clean-up failed");
   }
@@ -59,12 +55,10 @@ class RunnerTest {
   @Test
   void theExceptionOfMainIsThrownUnchanged() {
     IOException thrown = new IOException("main");
-    assertThatThrownBy(
-            () ->
-                Async.run(
-                    () -> {
-                      throw thrown;
-                    }))
+    assertThatThrownBy(() ->
+            Async.run(() -> {
+              throw thrown;
+            }))
         .isSameAs(thrown);
   }
 
@@ -91,15 +85,14 @@ class RunnerTest {
   void aDeadlockInVirtualTimeIsAnErrorThatNamesTheTasks() {
     EventLoop loop = TestLoop.newEventLoop();
     loop.setExceptionHandler((l, problem) -> {});
-    assertThatThrownBy(
-            () ->
-                loop.runUntilComplete(
-                    loop.createTask(
-                        () -> {
-                          new Future<>().await();
-                        },
-                        "stuck",
-                        null)))
+    assertThatThrownBy(() ->
+            loop.runUntilComplete(
+                loop.createTask(
+                    () -> {
+                      new Future<>().await();
+                    },
+                    "stuck",
+                    null)))
         .isInstanceOf(RuntimeError.class)
         .hasMessageContaining("deadlock")
         .hasMessageContaining("stuck");
@@ -109,10 +102,9 @@ class RunnerTest {
   @Test
   @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD) // or it sleeps for a day
   void virtualTimeJumps() {
-    TestLoop.run(
-        () -> {
-          sleep(86_400);
-          assertThat(TestLoop.elapsed()).hasDays(1);
-        });
+    TestLoop.run(() -> {
+      sleep(86_400);
+      assertThat(TestLoop.elapsed()).hasDays(1);
+    });
   }
 }

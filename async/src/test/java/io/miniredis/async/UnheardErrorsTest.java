@@ -22,12 +22,11 @@ class UnheardErrorsTest {
 
   private static List<Throwable> reportedDuring(AsyncRunnable main) {
     List<Throwable> reported = new ArrayList<>();
-    TestLoop.run(
-        () -> {
-          EventLoop.getRunningLoop()
-              .setExceptionHandler((loop, problem) -> reported.add(problem.exception()));
-          main.run();
-        });
+    TestLoop.run(() -> {
+      EventLoop.getRunningLoop()
+          .setExceptionHandler((loop, problem) -> reported.add(problem.exception()));
+      main.run();
+    });
     return reported;
   }
 
@@ -44,48 +43,42 @@ class UnheardErrorsTest {
   @Test
   void aResourceThatFailsToCloseInACancelledTaskIsReported() {
     assertThat(
-            reportedDuring(
-                () -> {
-                  createTask(this::sleepWithAFileThatCannotBeClosed);
-                  sleep(1);
-                }))
+            reportedDuring(() -> {
+              createTask(this::sleepWithAFileThatCannotBeClosed);
+              sleep(1);
+            }))
         .containsExactly(diskFull);
   }
 
   @Test
   void aResourceThatFailsToCloseInASilentTimeoutIsReported() {
     assertThat(
-            reportedDuring(
-                () ->
-                    with(
-                        moveOnAfter(Duration.ofSeconds(1)),
-                        this::sleepWithAFileThatCannotBeClosed)))
+            reportedDuring(() ->
+                with(moveOnAfter(Duration.ofSeconds(1)), this::sleepWithAFileThatCannotBeClosed)))
         .containsExactly(diskFull);
   }
 
   @Test
   void aResourceThatFailsToCloseInACancelledGroupIsReported() {
     assertThat(
-            reportedDuring(
-                () ->
-                    with(
-                        new TaskGroup(),
-                        group -> {
-                          group.cancel();
-                          sleepWithAFileThatCannotBeClosed();
-                        })))
+            reportedDuring(() ->
+                with(
+                    new TaskGroup(),
+                    group -> {
+                      group.cancel();
+                      sleepWithAFileThatCannotBeClosed();
+                    })))
         .containsExactly(diskFull);
   }
 
   @Test
   void aPlainCancellationIsNotReportedInDebugMode() {
     assertThat(
-            reportedDuring(
-                () -> {
-                  EventLoop.getRunningLoop().setDebug(true);
-                  createTask(() -> await(gather(() -> sleep(60))));
-                  sleep(1);
-                }))
+            reportedDuring(() -> {
+              EventLoop.getRunningLoop().setDebug(true);
+              createTask(() -> await(gather(() -> sleep(60))));
+              sleep(1);
+            }))
         .isEmpty();
   }
 
@@ -93,10 +86,9 @@ class UnheardErrorsTest {
   void aTaskThatFailsBeforeItHasStartedFailsOnlyItsGroup() {
     AsyncContext.VoidBody<TaskGroup> body =
         group ->
-            group.start(
-                started -> {
-                  throw diskFull;
-                });
+            group.start(started -> {
+              throw diskFull;
+            });
     assertThat(
             reportedDuring(
                 () -> assertThatThrownBy(() -> with(new TaskGroup(), body)).hasCause(diskFull)))

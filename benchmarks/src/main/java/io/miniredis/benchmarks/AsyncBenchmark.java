@@ -90,45 +90,40 @@ public final class AsyncBenchmark {
   }
 
   private static double switches(int tasks, int each, boolean withSocket) {
-    return Async.<Double>run(
-        () -> {
-          if (withSocket) {
-            Streams.startServer((reader, writer) -> {}, "127.0.0.1", 0); // closed with the loop
-          }
-          List<Awaitable<?>> all = new ArrayList<>();
-          for (int i = 0; i < tasks; i++) {
-            all.add(
-                Coroutine.of(
-                    () -> {
-                      for (int n = 0; n < each; n++) {
-                        sleep(0);
-                      }
-                    }));
-          }
-          return perSecond((double) tasks * each, all);
-        });
+    return Async.<Double>run(() -> {
+      if (withSocket) {
+        Streams.startServer((reader, writer) -> {}, "127.0.0.1", 0); // closed with the loop
+      }
+      List<Awaitable<?>> all = new ArrayList<>();
+      for (int i = 0; i < tasks; i++) {
+        all.add(
+            Coroutine.of(() -> {
+              for (int n = 0; n < each; n++) {
+                sleep(0);
+              }
+            }));
+      }
+      return perSecond((double) tasks * each, all);
+    });
   }
 
   private static double queue(int items, int maxsize) {
-    return Async.<Double>run(
-        () -> {
-          Queue<Integer> queue = new Queue<>(maxsize);
-          Coroutine<@Nullable Void> produce =
-              Coroutine.of(
-                  () -> {
-                    for (int i = 0; i < items; i++) {
-                      queue.put(i);
-                    }
-                  });
-          Coroutine<@Nullable Void> consume =
-              Coroutine.of(
-                  () -> {
-                    for (int i = 0; i < items; i++) {
-                      queue.get();
-                    }
-                  });
-          return perSecond(items, List.of(produce, consume));
-        });
+    return Async.<Double>run(() -> {
+      Queue<Integer> queue = new Queue<>(maxsize);
+      Coroutine<@Nullable Void> produce =
+          Coroutine.of(() -> {
+            for (int i = 0; i < items; i++) {
+              queue.put(i);
+            }
+          });
+      Coroutine<@Nullable Void> consume =
+          Coroutine.of(() -> {
+            for (int i = 0; i < items; i++) {
+              queue.get();
+            }
+          });
+      return perSecond(items, List.of(produce, consume));
+    });
   }
 
   private static double perSecond(double count, List<? extends Awaitable<?>> coroutines) {
@@ -139,23 +134,21 @@ public final class AsyncBenchmark {
 
   /** Returns the seconds until {@code tasks} concurrent sleeps of {@code time} have ended. */
   private static double sleeps(int tasks, Duration time) {
-    return Async.<Double>run(
-        () -> {
-          long start = System.nanoTime();
-          List<Awaitable<Integer>> sleepers = new ArrayList<>(tasks);
-          for (int i = 0; i < tasks; i++) {
-            int number = i;
-            sleepers.add(
-                () -> {
-                  sleep(time);
-                  return number;
-                });
-          }
-          if (await(gather(sleepers)).size() != tasks) {
-            throw new AssertionError("results are missing");
-          }
-          return (System.nanoTime() - start) / 1e9;
+    return Async.<Double>run(() -> {
+      long start = System.nanoTime();
+      List<Awaitable<Integer>> sleepers = new ArrayList<>(tasks);
+      for (int i = 0; i < tasks; i++) {
+        int number = i;
+        sleepers.add(() -> {
+          sleep(time);
+          return number;
         });
+      }
+      if (await(gather(sleepers)).size() != tasks) {
+        throw new AssertionError("results are missing");
+      }
+      return (System.nanoTime() - start) / 1e9;
+    });
   }
 
   /**
@@ -163,29 +156,27 @@ public final class AsyncBenchmark {
    * them.
    */
   private static double alive(int tasks) {
-    return Async.<Double>run(
-        () -> {
-          long start = System.nanoTime();
-          Event all = new Event();
-          int[] alive = {0};
-          List<Awaitable<Integer>> waiting = new ArrayList<>(tasks);
-          for (int i = 0; i < tasks; i++) {
-            waiting.add(
-                () -> {
-                  if (++alive[0] == tasks) {
-                    all.set();
-                  }
-                  all.await();
-                  return alive[0];
-                });
+    return Async.<Double>run(() -> {
+      long start = System.nanoTime();
+      Event all = new Event();
+      int[] alive = {0};
+      List<Awaitable<Integer>> waiting = new ArrayList<>(tasks);
+      for (int i = 0; i < tasks; i++) {
+        waiting.add(() -> {
+          if (++alive[0] == tasks) {
+            all.set();
           }
-          for (int seen : await(gather(waiting))) {
-            if (seen != tasks) {
-              throw new AssertionError("only " + seen + " of " + tasks + " were alive at once");
-            }
-          }
-          return (System.nanoTime() - start) / 1e9;
+          all.await();
+          return alive[0];
         });
+      }
+      for (int seen : await(gather(waiting))) {
+        if (seen != tasks) {
+          throw new AssertionError("only " + seen + " of " + tasks + " were alive at once");
+        }
+      }
+      return (System.nanoTime() - start) / 1e9;
+    });
   }
 
   /** The process's peak resident memory; 0 if the system does not report it. */

@@ -43,13 +43,12 @@ public final class ClientCalls {
     try (MiniRedisQueues queues = MiniRedisQueues.connect(uri);
         RedisClient lettuce = RedisClient.create(uri)) {
       RedisCommands<byte[], byte[]> commands = lettuce.connect(ByteArrayCodec.INSTANCE).sync();
-      Rounds.serve(
-          words ->
-              round(
-                  words[0].equals("bare")
-                      ? new Bare(commands, words[2].getBytes(US_ASCII))
-                      : new Client(queues.queue(words[2], Codec.bytes())),
-                  words));
+      Rounds.serve(words ->
+          round(
+              words[0].equals("bare")
+                  ? new Bare(commands, words[2].getBytes(US_ASCII))
+                  : new Client(queues.queue(words[2], Codec.bytes())),
+              words));
     }
   }
 

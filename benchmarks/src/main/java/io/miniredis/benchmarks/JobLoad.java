@@ -25,15 +25,13 @@ public final class JobLoad {
   private JobLoad() {}
 
   public static void main(String[] arguments) throws Exception {
-    Rounds.serve(
-        words -> {
-          Server server = new Server(words[0].equals("streams"), Integer.parseInt(words[1]));
-          int connections = Integer.parseInt(words[2]);
-          int payloadBytes = Integer.parseInt(words[3]);
-          int batch = Integer.parseInt(words[4]);
-          return new Run(server, connections, payloadBytes, batch)
-              .run(Double.parseDouble(words[5]));
-        });
+    Rounds.serve(words -> {
+      Server server = new Server(words[0].equals("streams"), Integer.parseInt(words[1]));
+      int connections = Integer.parseInt(words[2]);
+      int payloadBytes = Integer.parseInt(words[3]);
+      int batch = Integer.parseInt(words[4]);
+      return new Run(server, connections, payloadBytes, batch).run(Double.parseDouble(words[5]));
+    });
   }
 
   /** A server under load. */

@@ -127,21 +127,20 @@ final class StreamBenchmark {
   }
 
   private static double withServer(StreamHandler handler, Client client, int clients, int count) {
-    return Async.<Double>run(
-        () -> {
-          Server server = startServer(handler, HERE, 0);
-          int port = server.port();
-          AsyncRunnable one = () -> client.run(port);
-          List<Coroutine<?>> all = new ArrayList<>();
-          for (int i = 0; i < clients; i++) {
-            all.add(Coroutine.of(one));
-          }
-          long start = System.nanoTime();
-          await(gather(all));
-          double rate = count * 1e9 / (System.nanoTime() - start);
-          server.close();
-          server.waitClosed();
-          return rate;
-        });
+    return Async.<Double>run(() -> {
+      Server server = startServer(handler, HERE, 0);
+      int port = server.port();
+      AsyncRunnable one = () -> client.run(port);
+      List<Coroutine<?>> all = new ArrayList<>();
+      for (int i = 0; i < clients; i++) {
+        all.add(Coroutine.of(one));
+      }
+      long start = System.nanoTime();
+      await(gather(all));
+      double rate = count * 1e9 / (System.nanoTime() - start);
+      server.close();
+      server.waitClosed();
+      return rate;
+    });
   }
 }

@@ -115,11 +115,10 @@ public final class PutOptions {
    * instant}. A negative delay means now.
    */
   public PutOptions withDelay(Duration delay) {
-    return with(
-        v -> {
-          v.delay = delay.isNegative() ? Duration.ZERO : delay;
-          v.at = null;
-        });
+    return with(v -> {
+      v.delay = delay.isNegative() ? Duration.ZERO : delay;
+      v.at = null;
+    });
   }
 
   /**
@@ -128,12 +127,11 @@ public final class PutOptions {
    */
   public PutOptions withReadyAt(Instant instant) {
     Instant sinceEpoch = instant.isBefore(Instant.EPOCH) ? Instant.EPOCH : instant;
-    return with(
-        v -> {
-          v.at = sinceEpoch;
-          v.delay = null;
-          v.maxDelay = null;
-        });
+    return with(v -> {
+      v.at = sinceEpoch;
+      v.delay = null;
+      v.maxDelay = null;
+    });
   }
 
   /**
@@ -168,11 +166,10 @@ public final class PutOptions {
    * @param id not a plain number; the server generates those
    */
   public PutOptions withId(String id) {
-    return with(
-        v -> {
-          v.id = id;
-          v.replace = false;
-        });
+    return with(v -> {
+      v.id = id;
+      v.replace = false;
+    });
   }
 
   /**
@@ -181,11 +178,10 @@ public final class PutOptions {
    * #withReset}.
    */
   public PutOptions withReplace(String id) {
-    return with(
-        v -> {
-          v.id = id;
-          v.replace = true;
-        });
+    return with(v -> {
+      v.id = id;
+      v.replace = true;
+    });
   }
 
   /**

@@ -112,22 +112,20 @@ class AsyncApiTest extends AsyncioQueueContract {
     private static <A, B> CompletableFuture<B> later(
         CompletableFuture<A> call, Function<A, B> reader, Consumer<A> tooLate) {
       CompletableFuture<B> result = new CompletableFuture<>();
-      result.whenComplete(
-          (read, problem) -> {
-            if (result.isCancelled()) {
-              call.cancel(true);
-            }
-          });
-      call.whenComplete(
-          (answer, problem) -> {
-            if (problem == null) {
-              if (!result.complete(reader.apply(answer))) {
-                tooLate.accept(answer);
-              }
-            } else if (!call.isCancelled()) {
-              result.completeExceptionally(AsyncioErrors.of(problem));
-            }
-          });
+      result.whenComplete((read, problem) -> {
+        if (result.isCancelled()) {
+          call.cancel(true);
+        }
+      });
+      call.whenComplete((answer, problem) -> {
+        if (problem == null) {
+          if (!result.complete(reader.apply(answer))) {
+            tooLate.accept(answer);
+          }
+        } else if (!call.isCancelled()) {
+          result.completeExceptionally(AsyncioErrors.of(problem));
+        }
+      });
       return result;
     }
   }

@@ -337,22 +337,21 @@ abstract class AsyncioQueueContract {
     List<Thread> workers = new ArrayList<>();
     for (int i = 0; i < 2; i++) {
       workers.add(
-          Background.start(
-              () -> {
+          Background.start(() -> {
+            try {
+              while (true) {
+                CompletableFuture<Item> get = queue.get();
                 try {
-                  while (true) {
-                    CompletableFuture<Item> get = queue.get();
-                    try {
-                      queue.taskDone(get.get());
-                    } catch (InterruptedException e) {
-                      queue.cancel(get);
-                      return;
-                    }
-                  }
-                } catch (ExecutionException | CancellationException | UncheckedIOException end) {
+                  queue.taskDone(get.get());
+                } catch (InterruptedException e) {
+                  queue.cancel(get);
                   return;
                 }
-              }));
+              }
+            } catch (ExecutionException | CancellationException | UncheckedIOException end) {
+              return;
+            }
+          }));
     }
     done(queue.join());
     assertThat(queue.size()).isZero();

@@ -20,14 +20,13 @@ class BadHandlersTest {
     queue
         .async()
         .size()
-        .thenRun(
-            () -> {
-              if (Thread.currentThread().equals(caller)) {
-                onEventLoop(queue, task);
-              } else {
-                task.run();
-              }
-            });
+        .thenRun(() -> {
+          if (Thread.currentThread().equals(caller)) {
+            onEventLoop(queue, task);
+          } else {
+            task.run();
+          }
+        });
   }
 
   public static void main(String[] args) throws Exception {

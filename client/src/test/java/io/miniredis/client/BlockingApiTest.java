@@ -36,11 +36,10 @@ class BlockingApiTest extends AsyncioQueueContract {
 
     @Override
     public CompletableFuture<Void> put(String payload) {
-      return new Call<>(
-          () -> {
-            queue.put(payload);
-            return null;
-          });
+      return new Call<>(() -> {
+        queue.put(payload);
+        return null;
+      });
     }
 
     @Override
@@ -86,11 +85,10 @@ class BlockingApiTest extends AsyncioQueueContract {
 
     @Override
     public CompletableFuture<Void> join() {
-      return new Call<>(
-          () -> {
-            queue.join();
-            return null;
-          });
+      return new Call<>(() -> {
+        queue.join();
+        return null;
+      });
     }
 
     @Override

@@ -197,13 +197,12 @@ final class ChaosRound {
             .concurrency(1 + mine.nextInt(8))
             .lease(LEASE)
             .timeLimit(Duration.ofMillis(50))
-            .retry(
-                (deliveries, failure) -> {
-                  if (failure instanceof TimeoutException) {
-                    timeouts.incrementAndGet();
-                  }
-                  return FailOptions.defaults();
-                })
+            .retry((deliveries, failure) -> {
+              if (failure instanceof TimeoutException) {
+                timeouts.incrementAndGet();
+              }
+              return FailOptions.defaults();
+            })
             .listener(
                 new WorkerListener() {
                   @Override

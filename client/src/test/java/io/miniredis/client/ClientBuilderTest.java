@@ -59,10 +59,9 @@ class ClientBuilderTest {
   void aFailureToGetTheCredentialsIsReported() {
     MiniRedisQueues.Builder builder =
         MiniRedisQueues.builder("redis://127.0.0.1:1")
-            .credentials(
-                () -> {
-                  throw new IllegalStateException("the vault is sealed");
-                });
+            .credentials(() -> {
+              throw new IllegalStateException("the vault is sealed");
+            });
     assertThatThrownBy(builder::build)
         .isInstanceOf(QueueConnectionException.class)
         .hasMessageEndingWith("cannot get the credentials: the vault is sealed");

@@ -79,11 +79,10 @@ class ClusterTest {
       assertThat(emails.result(id, Codec.bytes(), Duration.ofMinutes(1)).orElseThrow())
           .isEqualTo(new byte[] {'A'});
 
-      assertThatThrownBy(
-              () ->
-                  emails
-                      .result(emails.put("parts"), Codec.bytes(), Duration.ofMinutes(1))
-                      .orElseThrow())
+      assertThatThrownBy(() ->
+              emails
+                  .result(emails.put("parts"), Codec.bytes(), Duration.ofMinutes(1))
+                  .orElseThrow())
           .hasMessageContaining("give both queues the same hash tag");
     }
   }

@@ -113,11 +113,10 @@ class GuideExamplesTest {
         MiniRedisQueues queues = server.connect()) {
       Queue<String> emails = queues.queue("emails", Codec.string());
 
-      emails.declare(
-          queue -> {
-            queue.options(QueueOptions.defaults().withMaxDeliveries(8));
-            queue.repeatByCron("digest", "0 7 * * MON-FRI", "to: all", RepeatOptions.defaults());
-          });
+      emails.declare(queue -> {
+        queue.options(QueueOptions.defaults().withMaxDeliveries(8));
+        queue.repeatByCron("digest", "0 7 * * MON-FRI", "to: all", RepeatOptions.defaults());
+      });
 
       Await.until("the schedule", () -> emails.admin().repeats().size() == 1);
     }

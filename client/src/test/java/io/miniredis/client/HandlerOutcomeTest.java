@@ -256,11 +256,10 @@ class HandlerOutcomeTest {
     queue.create(QueueOptions.defaults().withMaxDeliveries(2).withBackoff(Duration.ZERO));
     String id = queue.put("a");
     List<String> calls = new CopyOnWriteArrayList<>();
-    queues.interceptJobs(
-        (job, chain) -> {
-          calls.add("intercepted");
-          chain.proceed();
-        });
+    queues.interceptJobs((job, chain) -> {
+      calls.add("intercepted");
+      chain.proceed();
+    });
     Handler<String> handler =
         job -> {
           new CountDownLatch(hangs ? 1 : 0).await();

@@ -66,10 +66,9 @@ class InterceptorTest {
 
   @Test
   void anInterceptorCannotMoveTheNextOnesToAnotherThread() {
-    queues.interceptPuts(
-        put ->
-            CompletableFuture.supplyAsync(put::send, task -> new Thread(task).start())
-                .thenCompose(sent -> sent));
+    queues.interceptPuts(put ->
+        CompletableFuture.supplyAsync(put::send, task -> new Thread(task).start())
+            .thenCompose(sent -> sent));
     queues.interceptPuts(header("tenant"));
 
     assertThatThrownBy(() -> queue.put("a")).hasMessageContaining("from another thread");
@@ -80,15 +79,14 @@ class InterceptorTest {
   void aPairOfInterceptorsCarriesTheCallersTenantToTheHandler() throws Exception {
     queues.interceptPuts(
         put -> put.withOptions(put.options().withHeader("tenant", TENANT.get())).send());
-    queues.interceptJobs(
-        (job, chain) -> {
-          TENANT.set(job.headers().get("tenant"));
-          try {
-            chain.proceed();
-          } finally {
-            TENANT.remove();
-          }
-        });
+    queues.interceptJobs((job, chain) -> {
+      TENANT.set(job.headers().get("tenant"));
+      try {
+        chain.proceed();
+      } finally {
+        TENANT.remove();
+      }
+    });
     TENANT.set("acme");
     queue.put("a");
 
@@ -101,12 +99,11 @@ class InterceptorTest {
   @Test
   void jobInterceptorsNestAroundTheHandlerAndKeepItsResult() throws Exception {
     for (String name : List.of("outer", "inner")) {
-      queues.interceptJobs(
-          (job, chain) -> {
-            calls.add(name + " " + job.headers().get("tenant"));
-            chain.proceed();
-            calls.add("end of " + name);
-          });
+      queues.interceptJobs((job, chain) -> {
+        calls.add(name + " " + job.headers().get("tenant"));
+        chain.proceed();
+        calls.add("end of " + name);
+      });
     }
     String id = queue.put("a", PutOptions.defaults().withHeader("tenant", "acme"));
 
@@ -120,10 +117,9 @@ class InterceptorTest {
 
   @Test
   void theExceptionOfAJobInterceptorCountsAsThatOfTheHandler() throws Exception {
-    queues.interceptJobs(
-        (job, chain) -> {
-          throw new DoNotRetryException("unknown tenant");
-        });
+    queues.interceptJobs((job, chain) -> {
+      throw new DoNotRetryException("unknown tenant");
+    });
     String id = queue.put("a");
 
     try (Worker worker = Worker.builder(queue, job -> calls.add("handler")).start()) {

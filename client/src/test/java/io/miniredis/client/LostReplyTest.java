@@ -119,11 +119,10 @@ class LostReplyTest {
 
   private void declare() {
     try (Declaration declaration =
-        queue.declare(
-            it ->
-                it.options(OPTIONS.withMaxSize(9))
-                    .repeat("new", HOUR, "x", RepeatOptions.defaults())
-                    .ownSchedules(""))) {
+        queue.declare(it ->
+            it.options(OPTIONS.withMaxSize(9))
+                .repeat("new", HOUR, "x", RepeatOptions.defaults())
+                .ownSchedules(""))) {
       declaration.applied().join();
     }
   }

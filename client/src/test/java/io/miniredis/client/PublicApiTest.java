@@ -187,10 +187,9 @@ class PublicApiTest {
     }
     assertThat(
             types.stream()
-                .flatMap(
-                    type ->
-                        Stream.<Executable>concat(
-                            Stream.of(type.getMethods()), Stream.of(type.getConstructors())))
+                .flatMap(type ->
+                    Stream.<Executable>concat(
+                        Stream.of(type.getMethods()), Stream.of(type.getConstructors())))
                 .map(Executable::toGenericString))
         .isNotEmpty()
         .noneMatch(signature -> signature.matches(".*(internal|lettuce|jackson).*"));

@@ -295,14 +295,13 @@ class QueueTest {
   void anInterruptedGetIsRemovedFromTheServer() throws Exception {
     CompletableFuture<Throwable> ended = new CompletableFuture<>();
     Thread thread =
-        Background.start(
-            () -> {
-              try {
-                queue.get();
-              } catch (Throwable e) {
-                ended.complete(e);
-              }
-            });
+        Background.start(() -> {
+          try {
+            queue.get();
+          } catch (Throwable e) {
+            ended.complete(e);
+          }
+        });
     server.awaitWaiting(1);
     thread.interrupt();
     assertThat(ended.get(60, TimeUnit.SECONDS)).isInstanceOf(InterruptedException.class);
@@ -317,14 +316,13 @@ class QueueTest {
     queue.put("a");
     CompletableFuture<Throwable> ended = new CompletableFuture<>();
     Thread thread =
-        Background.start(
-            () -> {
-              try {
-                queue.put("b");
-              } catch (Throwable e) {
-                ended.complete(e);
-              }
-            });
+        Background.start(() -> {
+          try {
+            queue.put("b");
+          } catch (Throwable e) {
+            ended.complete(e);
+          }
+        });
     server.awaitWaiting(1);
     thread.interrupt();
     assertThat(ended.get(60, TimeUnit.SECONDS)).isInstanceOf(InterruptedException.class);
@@ -340,16 +338,15 @@ class QueueTest {
     List<Thread> threads = new ArrayList<>();
     for (int i = 0; i < thousands * 1000; i++) {
       threads.add(
-          Background.start(
-              () -> {
-                try {
-                  Job<String> job = queue.get();
-                  got.add(job.payload());
-                  queue.taskDone(job);
-                } catch (InterruptedException e) {
-                  throw new IllegalStateException(e);
-                }
-              }));
+          Background.start(() -> {
+            try {
+              Job<String> job = queue.get();
+              got.add(job.payload());
+              queue.taskDone(job);
+            } catch (InterruptedException e) {
+              throw new IllegalStateException(e);
+            }
+          }));
     }
     server.awaitWaiting(1);
     for (int i = 0; i < thousands; i++) {

@@ -102,12 +102,11 @@ class RepeatedPutTest {
   @Test
   void anInterceptorDefersPutsWhoseIdsTheCallerGetsAtOnce() throws Exception {
     List<Put> deferred = new ArrayList<>();
-    queues.interceptPuts(
-        put -> {
-          Put named = FrameworkPut.of(put).withOptions(put.options().withHeader("tenant", "a"));
-          deferred.add(named);
-          return CompletableFuture.completedFuture(named.ids());
-        });
+    queues.interceptPuts(put -> {
+      Put named = FrameworkPut.of(put).withOptions(put.options().withHeader("tenant", "a"));
+      deferred.add(named);
+      return CompletableFuture.completedFuture(named.ids());
+    });
 
     List<String> ids = new ArrayList<>(queue.putAll(List.of("a", "b")));
     ids.add(queue.putNowait("c"));

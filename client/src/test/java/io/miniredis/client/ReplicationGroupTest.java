@@ -107,11 +107,10 @@ class ReplicationGroupTest {
         MiniRedisQueues queues = MiniRedisQueues.connect(leader.uri() + other + "?timeout=10m");
         JobFlow flow = new JobFlow(queues.queue("emails", Codec.string()))) {
       replica.bringUp();
-      flow.continuesAfter(
-          () -> {
-            leader.hold();
-            group.failover();
-          });
+      flow.continuesAfter(() -> {
+        leader.hold();
+        group.failover();
+      });
       flow.assertEachJobWasPutOnceAndDone();
     }
   }

@@ -106,24 +106,21 @@ class StepsTest {
   void aRetryRepeatsOnlyTheStepThatFailed() throws Exception {
     AtomicBoolean fails = new AtomicBoolean(true);
     String id =
-        start(
-            steps -> {
-              List<Page> pages =
-                  steps.run(
-                      "list",
-                      JsonCodec.listOf(Page.class),
-                      () -> call("list", List.of(new Page(1))));
-              String nothing = steps.run("null", Codec.string(), () -> call("null", null));
-              String empty = steps.run("empty", Codec.string(), () -> call("empty", ""));
+        start(steps -> {
+          List<Page> pages =
               steps.run(
-                  "send",
-                  () -> {
-                    if (call("send", fails.getAndSet(false))) {
-                      throw new IOException("down");
-                    }
-                  });
-              return pages + " " + nothing + " '" + empty + "'";
-            });
+                  "list", JsonCodec.listOf(Page.class), () -> call("list", List.of(new Page(1))));
+          String nothing = steps.run("null", Codec.string(), () -> call("null", null));
+          String empty = steps.run("empty", Codec.string(), () -> call("empty", ""));
+          steps.run(
+              "send",
+              () -> {
+                if (call("send", fails.getAndSet(false))) {
+                  throw new IOException("down");
+                }
+              });
+          return pages + " " + nothing + " '" + empty + "'";
+        });
 
     assertThat(result(id)).isEqualTo("[Page[number=1]] null ''");
     assertThat(calls).containsExactly("list", "null", "empty", "send", "send");
@@ -147,20 +144,19 @@ class StepsTest {
   @ValueSource(booleans = {false, true})
   void aStepInAFinallyBlockRunsOnlyAfterTheRetry(boolean inAnotherThread) throws Exception {
     String id =
-        start(
-            steps -> {
-              Runnable pay =
-                  () -> {
-                    try {
-                      steps.run("card", () -> failOnce("card"));
-                    } finally {
-                      steps.run("close", () -> calls.add("close"));
-                    }
-                  };
-              return CompletableFuture.runAsync(
-                      pay, inAnotherThread ? task -> new Thread(task).start() : Runnable::run)
-                  .join();
-            });
+        start(steps -> {
+          Runnable pay =
+              () -> {
+                try {
+                  steps.run("card", () -> failOnce("card"));
+                } finally {
+                  steps.run("close", () -> calls.add("close"));
+                }
+              };
+          return CompletableFuture.runAsync(
+                  pay, inAnotherThread ? task -> new Thread(task).start() : Runnable::run)
+              .join();
+        });
 
     result(id);
     assertThat(calls).containsExactly("card", "card", "close");
@@ -169,11 +165,10 @@ class StepsTest {
   @Test
   void aJobThatDiedOfAStoredFailureIsRetriedOnlyFromThatStep() throws Exception {
     String id =
-        start(
-            steps -> {
-              steps.run("card", () -> declineOnce("card"));
-              return null;
-            });
+        start(steps -> {
+          steps.run("card", () -> declineOnce("card"));
+          return null;
+        });
 
     assertThatThrownBy(() -> result(id)).hasMessageContaining("declined");
     assertThat(parents.admin().info().totalDelivered()).isOne();
@@ -186,17 +181,15 @@ class StepsTest {
   @Test
   void aReplayThrowsWhatTheFirstRunHasThrown() throws Exception {
     String id =
-        start(
-            steps -> {
-              try {
-                steps.run("pay", () -> steps.run("card", () -> declineOnce("card")));
-              } catch (StepFailedException e) {
-                calls.add(
-                    e.step() + " " + e.errorType() + " " + e.errorMessage() + " " + e.getCause());
-              }
-              steps.sleep("ship", Duration.ZERO);
-              return "";
-            });
+        start(steps -> {
+          try {
+            steps.run("pay", () -> steps.run("card", () -> declineOnce("card")));
+          } catch (StepFailedException e) {
+            calls.add(e.step() + " " + e.errorType() + " " + e.errorMessage() + " " + e.getCause());
+          }
+          steps.sleep("ship", Duration.ZERO);
+          return "";
+        });
 
     result(id);
     String seen = "pay io.miniredis.client.DoNotRetryException declined: card null";
@@ -207,12 +200,11 @@ class StepsTest {
   void noStepBeginsAfterATransientFailure() throws Exception {
     ExecutorService pool = Executors.newSingleThreadExecutor();
     String id =
-        start(
-            steps -> {
-              Future<?> card = pool.submit(() -> steps.run("card", () -> failOnce("card")));
-              pool.submit(() -> steps.run("beside", () -> calls.add("beside"))).get();
-              return card.get();
-            });
+        start(steps -> {
+          Future<?> card = pool.submit(() -> steps.run("card", () -> failOnce("card")));
+          pool.submit(() -> steps.run("beside", () -> calls.add("beside"))).get();
+          return card.get();
+        });
 
     result(id);
     pool.shutdown();
@@ -223,19 +215,17 @@ class StepsTest {
   void eachStepOfAParallelStreamIsRetried() throws Exception {
     parents.createOrAlter(QueueOptions.defaults().withMaxDeliveries(21));
     String id =
-        start(
-            steps ->
-                IntStream.range(0, 20)
-                    .parallel()
-                    .mapToObj(
-                        i ->
-                            CompletableFuture.runAsync(
-                                () -> steps.run("s" + i, () -> failOnce("s" + i)), Runnable::run))
-                    .toList()
-                    .stream()
-                    .map(CompletableFuture::join)
-                    .toList()
-                    .size());
+        start(steps ->
+            IntStream.range(0, 20)
+                .parallel()
+                .mapToObj(i ->
+                    CompletableFuture.runAsync(
+                        () -> steps.run("s" + i, () -> failOnce("s" + i)), Runnable::run))
+                .toList()
+                .stream()
+                .map(CompletableFuture::join)
+                .toList()
+                .size());
 
     assertThat(result(id)).isEqualTo("20");
     assertThat(calls).hasSize(40);
@@ -244,17 +234,16 @@ class StepsTest {
   @Test
   void anInterruptedStepIsRetried() throws Exception {
     String id =
-        start(
-            steps ->
-                steps.run(
-                    "card",
-                    Codec.string(),
-                    () -> {
-                      if (broken.add("card")) {
-                        throw new InterruptedException();
-                      }
-                      return "paid";
-                    }));
+        start(steps ->
+            steps.run(
+                "card",
+                Codec.string(),
+                () -> {
+                  if (broken.add("card")) {
+                    throw new InterruptedException();
+                  }
+                  return "paid";
+                }));
 
     assertThat(result(id)).isEqualTo("paid");
   }
@@ -282,11 +271,10 @@ class StepsTest {
   @Test
   void interruptingAStepFailsTheDeliveryBeforeAFallback() throws Exception {
     String id =
-        start(
-            steps -> {
-              interrupt(hangingStep(steps));
-              return steps.run("invoice", Codec.string(), () -> call("invoice", ""));
-            });
+        start(steps -> {
+          interrupt(hangingStep(steps));
+          return steps.run("invoice", Codec.string(), () -> call("invoice", ""));
+        });
 
     assertThatThrownBy(() -> result(id)).hasMessageContaining("InterruptedException");
     assertThat(calls).containsExactly("card", "card", "card");
@@ -295,11 +283,10 @@ class StepsTest {
   @Test
   void workMayLeaveTheThreadOfItsHandlerInterrupted() throws Exception {
     String id =
-        start(
-            steps -> {
-              steps.run("card", () -> Thread.currentThread().interrupt());
-              return steps.run("receipt", Codec.string(), () -> "sent");
-            });
+        start(steps -> {
+          steps.run("card", () -> Thread.currentThread().interrupt());
+          return steps.run("receipt", Codec.string(), () -> "sent");
+        });
 
     assertThat(result(id)).isEqualTo("sent");
     assertThat(parents.admin().info().totalFailed()).isZero();
@@ -316,27 +303,26 @@ class StepsTest {
           reply.acquireUninterruptibly();
         };
     String id =
-        start(
-            steps -> {
-              FutureTask<String> card = new FutureTask<>(() -> steps.run("card", charge), "paid");
-              Thread thread = new Thread(card);
-              thread.start();
-              if (!broken.add("times out once")) {
-                return card.get();
-              }
-              Await.until("the charge", () -> !calls.isEmpty());
-              card.cancel(true);
-              Await.until("the cleared flag", () -> !thread.isInterrupted());
-              if (endsBeforeTheFallback) {
-                reply.release();
-                thread.join();
-              }
-              try {
-                return steps.run("invoice", Codec.string(), () -> call("invoice", ""));
-              } finally {
-                reply.release();
-              }
-            });
+        start(steps -> {
+          FutureTask<String> card = new FutureTask<>(() -> steps.run("card", charge), "paid");
+          Thread thread = new Thread(card);
+          thread.start();
+          if (!broken.add("times out once")) {
+            return card.get();
+          }
+          Await.until("the charge", () -> !calls.isEmpty());
+          card.cancel(true);
+          Await.until("the cleared flag", () -> !thread.isInterrupted());
+          if (endsBeforeTheFallback) {
+            reply.release();
+            thread.join();
+          }
+          try {
+            return steps.run("invoice", Codec.string(), () -> call("invoice", ""));
+          } finally {
+            reply.release();
+          }
+        });
 
     assertThat(result(id)).isEqualTo("paid");
     assertThat(calls).containsExactly("card");
@@ -372,20 +358,19 @@ class StepsTest {
   @Test
   void retryLaterInAStepUsesNoAttemptAlthoughItsSiblingIsInterrupted() throws Exception {
     String id =
-        start(
-            steps -> {
-              Thread sibling = hangingStep(steps);
-              try {
-                return steps.run(
-                    "stock",
-                    Codec.string(),
-                    () -> {
-                      throw new RetryLaterException(DAY);
-                    });
-              } finally {
-                interrupt(sibling);
-              }
-            });
+        start(steps -> {
+          Thread sibling = hangingStep(steps);
+          try {
+            return steps.run(
+                "stock",
+                Codec.string(),
+                () -> {
+                  throw new RetryLaterException(DAY);
+                });
+          } finally {
+            interrupt(sibling);
+          }
+        });
 
     Await.until("the delay", () -> parents.admin().info().delayed() == 1);
     assertThat(parents.admin().job(id).orElseThrow().deliveries()).isZero();
@@ -401,41 +386,39 @@ class StepsTest {
     assertThat(children.admin().info().ready()).isEqualTo(2);
 
     String id =
-        start(
-            steps -> {
-              steps.sleep("nap", passed);
-              assertThat(steps.await("late", Codec.string(), passed).isDone()).isFalse();
-              if (broken.add("once")) {
-                throw RetryLaterException.pauseQueue(passed);
-              }
-              return "done";
-            });
+        start(steps -> {
+          steps.sleep("nap", passed);
+          assertThat(steps.await("late", Codec.string(), passed).isDone()).isFalse();
+          if (broken.add("once")) {
+            throw RetryLaterException.pauseQueue(passed);
+          }
+          return "done";
+        });
     assertThat(result(id)).isEqualTo("done");
   }
 
   @Test
   void eachFallbackHasItsOwnAttemptsAndTheFlowStillEnds() throws Exception {
     String id =
-        start(
-            steps -> {
-              for (String channel : List.of("sms", "mail")) {
-                try {
-                  return steps.run(
-                      channel,
-                      Codec.string(),
-                      () -> {
-                        calls.add(channel + steps.attempt());
-                        throw steps.attempt() < 3
-                            ? new IllegalStateException()
-                            : new DoNotRetryException("down");
-                      });
-                } catch (StepFailedException e) {
-                  // the next channel
-                }
-              }
-              calls.add("none" + steps.attempt());
-              throw new IllegalStateException("no channel");
-            });
+        start(steps -> {
+          for (String channel : List.of("sms", "mail")) {
+            try {
+              return steps.run(
+                  channel,
+                  Codec.string(),
+                  () -> {
+                    calls.add(channel + steps.attempt());
+                    throw steps.attempt() < 3
+                        ? new IllegalStateException()
+                        : new DoNotRetryException("down");
+                  });
+            } catch (StepFailedException e) {
+              // the next channel
+            }
+          }
+          calls.add("none" + steps.attempt());
+          throw new IllegalStateException("no channel");
+        });
 
     assertThatThrownBy(() -> result(id)).hasMessageContaining("no channel");
     assertThat(String.join(" ", calls))
@@ -465,14 +448,13 @@ class StepsTest {
     AtomicBoolean deployed = new AtomicBoolean();
     startChildren();
     String id =
-        start(
-            steps -> {
-              if (deployed.get()) {
-                steps.run("added", () -> calls.add("added"));
-                steps.gather("more", Children.of(children, List.of("child")));
-              }
-              return steps.await("approval", JsonCodec.of(Page.class));
-            });
+        start(steps -> {
+          if (deployed.get()) {
+            steps.run("added", () -> calls.add("added"));
+            steps.gather("more", Children.of(children, List.of("child")));
+          }
+          return steps.await("approval", JsonCodec.of(Page.class));
+        });
     awaitSuspended();
     deployed.set(true);
     parents.send(id, "approval", "yes", Codec.string());
@@ -519,19 +501,16 @@ class StepsTest {
   @Test
   void aRetryContinuesAtTheCursor() throws Exception {
     String id =
-        start(
-            steps -> {
-              for (int row = steps.load("row", JsonCodec.of(Integer.class)).orElse(0);
-                  row < 4;
-                  row++) {
-                calls.add("row " + row);
-                if (calls.size() == 3) {
-                  throw new IOException("down");
-                }
-                steps.save("row", row + 1, JsonCodec.of(Integer.class));
-              }
-              return steps.load("row", JsonCodec.of(Integer.class));
-            });
+        start(steps -> {
+          for (int row = steps.load("row", JsonCodec.of(Integer.class)).orElse(0); row < 4; row++) {
+            calls.add("row " + row);
+            if (calls.size() == 3) {
+              throw new IOException("down");
+            }
+            steps.save("row", row + 1, JsonCodec.of(Integer.class));
+          }
+          return steps.load("row", JsonCodec.of(Integer.class));
+        });
 
     assertThat(result(id)).isEqualTo("Optional[4]");
     assertThat(calls).containsExactly("row 0", "row 1", "row 2", "row 2", "row 3");
@@ -543,16 +522,15 @@ class StepsTest {
     startChildren();
 
     String id =
-        start(
-            steps ->
-                steps.gather("none", children, List.of(), JsonCodec.of(Page.class)).isEmpty()
-                    && steps
-                        .gather(
-                            "all",
-                            queues.queue("children", JsonCodec.of(Page.class)),
-                            pages,
-                            JsonCodec.of(Page.class))
-                        .equals(pages));
+        start(steps ->
+            steps.gather("none", children, List.of(), JsonCodec.of(Page.class)).isEmpty()
+                && steps
+                    .gather(
+                        "all",
+                        queues.queue("children", JsonCodec.of(Page.class)),
+                        pages,
+                        JsonCodec.of(Page.class))
+                    .equals(pages));
 
     assertThat(result(id)).isEqualTo("true");
     assertThat(calls).hasSize(1001);
@@ -615,15 +593,14 @@ class StepsTest {
   @Test
   void theServersClockEndsASleep() throws Exception {
     String id =
-        start(
-            steps -> {
-              try {
-                steps.sleep("trial", DAY.multipliedBy(30));
-              } catch (JobSuspension e) {
-                throw new IllegalStateException("as a proxy wraps it", e);
-              }
-              return "awake";
-            });
+        start(steps -> {
+          try {
+            steps.sleep("trial", DAY.multipliedBy(30));
+          } catch (JobSuspension e) {
+            throw new IllegalStateException("as a proxy wraps it", e);
+          }
+          return "awake";
+        });
     awaitSuspended();
 
     server.clock().advance(DAY.multipliedBy(29));
@@ -706,14 +683,13 @@ class StepsTest {
   @Test
   void aValueThatNoLongerDecodesIsRetriedAndNeverComputedAgain() throws Exception {
     String id =
-        start(
-            steps -> {
-              if (calls.isEmpty()) {
-                steps.run("plan", Codec.string(), () -> call("old", "text"));
-                throw new IOException("a deployment");
-              }
-              return steps.run("plan", JsonCodec.of(Page.class), () -> call("new", new Page(1)));
-            });
+        start(steps -> {
+          if (calls.isEmpty()) {
+            steps.run("plan", Codec.string(), () -> call("old", "text"));
+            throw new IOException("a deployment");
+          }
+          return steps.run("plan", JsonCodec.of(Page.class), () -> call("new", new Page(1)));
+        });
 
     assertThatThrownBy(() -> result(id)).hasMessageContaining("cannot decode step plan of job 1");
     assertThat(parents.admin().info().totalDelivered()).isEqualTo(3);
@@ -723,14 +699,13 @@ class StepsTest {
   @Test
   void aStepInAFinallyBlockRunsOnceWhenTheWaitIsOver() throws Exception {
     String id =
-        start(
-            steps -> {
-              try (AutoCloseable resource = () -> steps.run("close", () -> calls.add("close"))) {
-                return steps.gather("x", children, List.of("a"), Codec.string());
-              } finally {
-                steps.run("cleanup", () -> calls.add("cleanup"));
-              }
-            });
+        start(steps -> {
+          try (AutoCloseable resource = () -> steps.run("close", () -> calls.add("close"))) {
+            return steps.gather("x", children, List.of("a"), Codec.string());
+          } finally {
+            steps.run("cleanup", () -> calls.add("cleanup"));
+          }
+        });
     awaitSuspended();
     startChildren();
 
@@ -745,23 +720,22 @@ class StepsTest {
     CountDownLatch mayPay = new CountDownLatch(1);
     CompletableFuture<Thread> handler = new CompletableFuture<>();
     String id =
-        start(
-            steps -> {
-              Steps.Action pay =
-                  () -> {
-                    paying.countDown();
-                    Await.latch(mayPay);
-                    steps.save("nested", call("pay", ""), Codec.string());
-                  };
-              CompletableFuture<Void> charge =
-                  CompletableFuture.runAsync(() -> steps.run("charge", pay));
-              paying.await();
-              if (handler.complete(Thread.currentThread()) && fails) {
-                throw new IOException("down");
-              }
-              steps.sleep("x", Duration.ZERO);
-              return charge.join();
-            });
+        start(steps -> {
+          Steps.Action pay =
+              () -> {
+                paying.countDown();
+                Await.latch(mayPay);
+                steps.save("nested", call("pay", ""), Codec.string());
+              };
+          CompletableFuture<Void> charge =
+              CompletableFuture.runAsync(() -> steps.run("charge", pay));
+          paying.await();
+          if (handler.complete(Thread.currentThread()) && fails) {
+            throw new IOException("down");
+          }
+          steps.sleep("x", Duration.ZERO);
+          return charge.join();
+        });
     Await.until(
         "the end of the handler",
         () -> Arrays.toString(handler.join().getStackTrace()).contains("StepRunner.finish"));
@@ -775,10 +749,9 @@ class StepsTest {
   @Test
   void aJobWaitsForValuesAndKeepsOneThatComesEarly() throws Exception {
     String id =
-        start(
-            steps ->
-                steps.await("first", JsonCodec.of(Page.class), DAY).orElseThrow()
-                    + steps.await("second", Codec.string()));
+        start(steps ->
+            steps.await("first", JsonCodec.of(Page.class), DAY).orElseThrow()
+                + steps.await("second", Codec.string()));
     awaitSuspended();
 
     assertThat(parents.send(id, "second", "!", Codec.string())).isEqualTo(SendResult.ACCEPTED);
@@ -803,10 +776,9 @@ class StepsTest {
   @Test
   void aWaitTimesOutAndStaysInTheHistory() throws Exception {
     String id =
-        start(
-            steps ->
-                steps.await("first", JsonCodec.of(Page.class), DAY).state()
-                    + steps.await("second", Codec.string()));
+        start(steps ->
+            steps.await("first", JsonCodec.of(Page.class), DAY).state()
+                + steps.await("second", Codec.string()));
     awaitSuspended();
     server.clock().advance(DAY.plusMillis(1));
     assertThat(parents.send(id, "first", "", Codec.string())).isEqualTo(SendResult.TOO_LATE);
@@ -825,17 +797,16 @@ class StepsTest {
   @Test
   void aGatherTimesOut() throws Exception {
     String id =
-        start(
-            steps -> {
-              try {
-                return steps
-                    .gatherSettled("x", Children.of(children, List.of("a"), Codec.string()), DAY)
-                    .get(0)
-                    .orElseThrow();
-              } catch (ChildFailedException e) {
-                return e.getMessage().endsWith("timed out") + " " + e.step() + " " + e.queue();
-              }
-            });
+        start(steps -> {
+          try {
+            return steps
+                .gatherSettled("x", Children.of(children, List.of("a"), Codec.string()), DAY)
+                .get(0)
+                .orElseThrow();
+          } catch (ChildFailedException e) {
+            return e.getMessage().endsWith("timed out") + " " + e.step() + " " + e.queue();
+          }
+        });
     awaitSuspended();
     server.clock().advance(Duration.ofMinutes(2));
     assertThat(parents.admin().job(id).orElseThrow().noWorker()).contains("children");
@@ -849,31 +820,27 @@ class StepsTest {
   @Test
   void aGatherReachesSeveralQueuesWithTheirOwnTypes() throws Exception {
     String id =
-        start(
-            steps ->
-                steps
-                    .gatherSettled(
-                        "x",
-                        Children.<Object>concat(
-                            List.of(
-                                Children.of(children, List.of("a"), Codec.string()),
-                                Children.of(
-                                    queues.queue("empty", Codec.string()),
-                                    List.of(),
-                                    Codec.string()),
-                                Children.of(
-                                    queues.queue("others", Codec.string()),
-                                    List.of("b", "c"),
-                                    JsonCodec.of(Page.class)))),
-                        DAY)
-                    .stream()
-                    .map(
-                        child ->
-                            child.queue()
-                                + " "
-                                + child.state()
-                                + (child.isDone() ? " " + child.orElseThrow() : ""))
-                    .toList());
+        start(steps ->
+            steps
+                .gatherSettled(
+                    "x",
+                    Children.<Object>concat(
+                        List.of(
+                            Children.of(children, List.of("a"), Codec.string()),
+                            Children.of(
+                                queues.queue("empty", Codec.string()), List.of(), Codec.string()),
+                            Children.of(
+                                queues.queue("others", Codec.string()),
+                                List.of("b", "c"),
+                                JsonCodec.of(Page.class)))),
+                    DAY)
+                .stream()
+                .map(child ->
+                    child.queue()
+                        + " "
+                        + child.state()
+                        + (child.isDone() ? " " + child.orElseThrow() : ""))
+                .toList());
     Queue<String> others = queues.queue("others", Codec.string());
     children.taskDone(children.get(), new byte[] {'A'}, Codec.bytes());
     others.taskDone(others.get(), JsonCodec.of(Page.class).encode(new Page(2)), Codec.bytes());
@@ -925,16 +892,15 @@ class StepsTest {
     broken.add("b");
     startChildren();
     String id =
-        start(
-            steps -> {
-              steps.run("charge", () -> calls.add("charge"));
-              try {
-                return steps.gather("x", children, List.of("a", "b"), Codec.string());
-              } catch (ChildFailedException e) {
-                steps.run("alert", () -> calls.add("alert"));
-                throw new IOException(e);
-              }
-            });
+        start(steps -> {
+          steps.run("charge", () -> calls.add("charge"));
+          try {
+            return steps.gather("x", children, List.of("a", "b"), Codec.string());
+          } catch (ChildFailedException e) {
+            steps.run("alert", () -> calls.add("alert"));
+            throw new IOException(e);
+          }
+        });
     assertThatThrownBy(() -> result(id)).hasMessageContaining("broken");
     broken.clear();
 
@@ -952,17 +918,16 @@ class StepsTest {
     AtomicBoolean deployed = new AtomicBoolean();
     startChildren();
     String id =
-        start(
-            steps -> {
-              List<String> payloads =
-                  (deployed.getAndSet(true) ? after : before)
-                      .chars()
-                      .mapToObj(Character::toString)
-                      .toList();
-              List<String> results = steps.gather("x", children, payloads, Codec.string());
-              steps.sleep("y", Duration.ZERO);
-              return String.join("", results);
-            });
+        start(steps -> {
+          List<String> payloads =
+              (deployed.getAndSet(true) ? after : before)
+                  .chars()
+                  .mapToObj(Character::toString)
+                  .toList();
+          List<String> results = steps.gather("x", children, payloads, Codec.string());
+          steps.sleep("y", Duration.ZERO);
+          return String.join("", results);
+        });
 
     assertThatThrownBy(() -> result(id)).hasMessageContainingAll("step x was refused", "FROM");
     assertThat(parents.admin().retryAllFrom("x")).isOne();
@@ -974,12 +939,10 @@ class StepsTest {
   void interceptorsSeeChildrenOnceAndAnInheritedGroupDoesNotSerializeThem(int groupLeased)
       throws Exception {
     children.create(QueueOptions.defaults().withGroupLeased(groupLeased));
-    queues.interceptPuts(
-        put -> {
-          calls.add(put.queue() + " " + put.isGather());
-          return put.withOptions(put.options().withGroup("acme").withHeader("to", put.queue()))
-              .send();
-        });
+    queues.interceptPuts(put -> {
+      calls.add(put.queue() + " " + put.isGather());
+      return put.withOptions(put.options().withGroup("acme").withHeader("to", put.queue())).send();
+    });
     String id = start(steps -> steps.gather("x", children, List.of("a", "b"), Codec.string()));
     awaitSuspended();
 
@@ -1058,14 +1021,13 @@ class StepsTest {
   @Test
   void childrenGetTheirOptions() throws Exception {
     children.create(QueueOptions.defaults().withOrder(QueueOrder.PRIORITY));
-    start(
-        steps ->
-            steps.gather(
-                "x",
-                Children.of(children, List.of("a"))
-                    .withGroup("g")
-                    .withPriority(7)
-                    .withHeader("h", "v")));
+    start(steps ->
+        steps.gather(
+            "x",
+            Children.of(children, List.of("a"))
+                .withGroup("g")
+                .withPriority(7)
+                .withHeader("h", "v")));
     Job<String> child = children.get();
     assertThat(child.group()).contains("g");
     assertThat(child.headers()).containsEntry("h", "v");

@@ -300,14 +300,13 @@ class WorkerStopSweepTest {
           queues.queue("empty", Codec.string()).async().get(Duration.ofMillis(50));
       Thread caller = Thread.currentThread();
       CompletableFuture<Boolean> onClientThread =
-          timedOut.handle(
-              (job, problem) -> {
-                boolean isCallback = !Thread.currentThread().equals(caller);
-                if (isCallback) {
-                  call.run();
-                }
-                return isCallback;
-              });
+          timedOut.handle((job, problem) -> {
+            boolean isCallback = !Thread.currentThread().equals(caller);
+            if (isCallback) {
+              call.run();
+            }
+            return isCallback;
+          });
       Await.until("the call returns", onClientThread::isDone);
       if (!onClientThread.join()) { // the future had failed before the callback was added
         inACallback(call).run();
@@ -325,11 +324,10 @@ class WorkerStopSweepTest {
   private void untilItWaits(Runnable call) {
     CompletableFuture<Thread> caller = new CompletableFuture<>();
     CompletableFuture<Void> done =
-        inThread(
-            () -> {
-              caller.complete(Thread.currentThread());
-              call.run();
-            });
+        inThread(() -> {
+          caller.complete(Thread.currentThread());
+          call.run();
+        });
     calls.add(done);
     Await.until(
         "the call waits",

@@ -189,14 +189,13 @@ class WorkerStopTest {
           throw new DoNotRetryException("no");
         };
     Worker.builder(queue, failing)
-        .onDead(
-            (job, failure) -> {
-              try {
-                block(job);
-              } catch (InterruptedException e) {
-                interrupted.countDown();
-              }
-            })
+        .onDead((job, failure) -> {
+          try {
+            block(job);
+          } catch (InterruptedException e) {
+            interrupted.countDown();
+          }
+        })
         .grace(Duration.ZERO)
         .start();
     running.await();

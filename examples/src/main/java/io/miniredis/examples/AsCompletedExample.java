@@ -15,22 +15,20 @@ final class AsCompletedExample implements Example {
   public void run(PrintStream out, Arguments arguments) {
     HttpFetcher httpFetcher = new HttpFetcher();
     try (CountingServer server = new CountingServer(arguments.port(0))) {
-      Async.run(
-          () -> {
-            httpFetcher.fetch(server.page(0));
-            List<Awaitable<String>> requests = new ArrayList<>();
-            for (int delay : new int[] {300, 100, 200}) {
-              out.println("asked for the page of " + delay + " ms");
-              requests.add(
-                  () -> {
-                    httpFetcher.fetch(server.page(delay));
-                    return "the page of " + delay + " ms";
-                  });
-            }
-            for (Awaitable<String> next : asCompleted(requests)) {
-              out.println("got " + await(next));
-            }
+      Async.run(() -> {
+        httpFetcher.fetch(server.page(0));
+        List<Awaitable<String>> requests = new ArrayList<>();
+        for (int delay : new int[] {300, 100, 200}) {
+          out.println("asked for the page of " + delay + " ms");
+          requests.add(() -> {
+            httpFetcher.fetch(server.page(delay));
+            return "the page of " + delay + " ms";
           });
+        }
+        for (Awaitable<String> next : asCompleted(requests)) {
+          out.println("got " + await(next));
+        }
+      });
     }
   }
 }

@@ -33,41 +33,39 @@ final class AsyncContextExample implements Example {
 
   @Override
   public void run(PrintStream out, Arguments arguments) {
-    Async.run(
-        () -> {
-          with(
-              new Session(out, "outer"),
-              outer -> {
-                with(
-                    new Session(out, "inner"),
-                    inner -> {
-                      out.println("in " + outer.name() + " and " + inner.name());
-                    });
-              });
-          try {
+    Async.run(() -> {
+      with(
+          new Session(out, "outer"),
+          outer -> {
             with(
-                new Session(out, "failing"),
-                (Session session) -> {
-                  throw new IllegalStateException("boom");
+                new Session(out, "inner"),
+                inner -> {
+                  out.println("in " + outer.name() + " and " + inner.name());
                 });
-          } catch (IllegalStateException problem) {
-            out.println("the exception goes on: " + problem.getMessage());
-          }
-          Task<?> task =
-              createTask(
-                  () ->
-                      with(
-                          new Session(out, "cancelled"),
-                          session -> {
-                            sleep(3600.0);
-                          }));
-          sleep(0.05);
-          task.cancel();
-          try {
-            await(task);
-          } catch (CancelledError cancelled) {
-            out.println("the task was cancelled");
-          }
-        });
+          });
+      try {
+        with(
+            new Session(out, "failing"),
+            (Session session) -> {
+              throw new IllegalStateException("boom");
+            });
+      } catch (IllegalStateException problem) {
+        out.println("the exception goes on: " + problem.getMessage());
+      }
+      Task<?> task =
+          createTask(() ->
+              with(
+                  new Session(out, "cancelled"),
+                  session -> {
+                    sleep(3600.0);
+                  }));
+      sleep(0.05);
+      task.cancel();
+      try {
+        await(task);
+      } catch (CancelledError cancelled) {
+        out.println("the task was cancelled");
+      }
+    });
   }
 }

@@ -29,12 +29,11 @@ final class AsyncIteratorExample implements Example {
 
   @Override
   public void run(PrintStream out, Arguments arguments) {
-    Async.run(
-        () -> {
-          for (int tick : new Ticker(3)) {
-            out.println("tick " + tick);
-          }
-          out.println("over");
-        });
+    Async.run(() -> {
+      for (int tick : new Ticker(3)) {
+        out.println("tick " + tick);
+      }
+      out.println("over");
+    });
   }
 }

@@ -24,11 +24,10 @@ final class AwaitableExample implements Example {
 
   @Override
   public void run(PrintStream out, Arguments arguments) {
-    Async.run(
-        () -> {
-          Countdown rocket = new Countdown(out, "rocket", 2);
-          out.println(await(rocket));
-          out.println(await(gather(rocket, new Countdown(out, "probe", 1))));
-        });
+    Async.run(() -> {
+      Countdown rocket = new Countdown(out, "rocket", 2);
+      out.println(await(rocket));
+      out.println(await(gather(rocket, new Countdown(out, "probe", 1))));
+    });
   }
 }

@@ -19,22 +19,20 @@ final class CoroutineExample implements Example {
 
   @Override
   public void run(PrintStream out, Arguments arguments) {
-    Async.run(
-        () -> {
-          out.println("called like any method: " + slowSquare(7));
-          Coroutine<Integer> later =
-              Coroutine.of(
-                  () -> {
-                    out.println("the body runs now");
-                    return slowSquare(8);
-                  });
-          out.println("made, and nothing of it ran");
-          out.println("awaited: " + await(later));
-          try {
-            await(later);
-          } catch (RuntimeError again) {
-            out.println("awaited again: " + again.getMessage());
-          }
-        });
+    Async.run(() -> {
+      out.println("called like any method: " + slowSquare(7));
+      Coroutine<Integer> later =
+          Coroutine.of(() -> {
+            out.println("the body runs now");
+            return slowSquare(8);
+          });
+      out.println("made, and nothing of it ran");
+      out.println("awaited: " + await(later));
+      try {
+        await(later);
+      } catch (RuntimeError again) {
+        out.println("awaited again: " + again.getMessage());
+      }
+    });
   }
 }

@@ -29,20 +29,19 @@ final class CpuPoolExample implements Example {
   @Override
   public void run(PrintStream out, Arguments arguments) {
     Set<Thread> threads = ConcurrentHashMap.newKeySet();
-    Async.run(
-        () -> {
-          List<Future<Long>> sums = new ArrayList<>();
-          for (long i = 0; i < 8; i++) {
-            long from = i * STEP;
-            sums.add(runInExecutor(cpuPool(), () -> sum(from, from + STEP, threads)));
-          }
-          long total = 0;
-          for (long sum : await(gather(sums))) {
-            out.println("a range gave " + sum);
-            total += sum;
-          }
-          out.println("the sum of all: " + total);
-          out.println("threads used: " + threads.size());
-        });
+    Async.run(() -> {
+      List<Future<Long>> sums = new ArrayList<>();
+      for (long i = 0; i < 8; i++) {
+        long from = i * STEP;
+        sums.add(runInExecutor(cpuPool(), () -> sum(from, from + STEP, threads)));
+      }
+      long total = 0;
+      for (long sum : await(gather(sums))) {
+        out.println("a range gave " + sum);
+        total += sum;
+      }
+      out.println("the sum of all: " + total);
+      out.println("threads used: " + threads.size());
+    });
   }
 }

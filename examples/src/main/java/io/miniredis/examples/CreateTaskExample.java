@@ -17,19 +17,18 @@ final class CreateTaskExample implements Example {
 
   @Override
   public void run(PrintStream out, Arguments arguments) {
-    Async.run(
-        () -> {
-          Stopwatch first = new Stopwatch();
-          say(out, 0.1, "hello");
-          say(out, 0.2, "world");
-          out.println("one after the other: " + first);
+    Async.run(() -> {
+      Stopwatch first = new Stopwatch();
+      say(out, 0.1, "hello");
+      say(out, 0.2, "world");
+      out.println("one after the other: " + first);
 
-          Stopwatch second = new Stopwatch();
-          Task<?> world = createTask(() -> say(out, 0.2, "world"));
-          Task<?> hello = createTask(() -> say(out, 0.1, "hello"));
-          await(world);
-          await(hello);
-          out.println("as tasks: " + second);
-        });
+      Stopwatch second = new Stopwatch();
+      Task<?> world = createTask(() -> say(out, 0.2, "world"));
+      Task<?> hello = createTask(() -> say(out, 0.1, "hello"));
+      await(world);
+      await(hello);
+      out.println("as tasks: " + second);
+    });
   }
 }

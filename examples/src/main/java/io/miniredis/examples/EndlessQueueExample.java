@@ -30,21 +30,20 @@ final class EndlessQueueExample implements Example {
         MiniRedisQueues queues = MiniRedisQueues.connect(server.uri())) {
       out.println("the server listens on port " + server.port() + "; Ctrl-C stops it");
       AsyncQueue<String> queue = queues.queue("numbers", Codec.string()).async();
-      Async.run(
-          () -> {
-            Task<?> consumer = createTask(() -> consume(queue, out));
-            try {
-              with(
-                  timeout(Duration.ofMillis(arguments.millis())),
-                  limit -> {
-                    produce(queue, out);
-                  });
-            } catch (TimeoutError over) {
-              out.println("the time is over");
-            } finally {
-              consumer.cancel();
-            }
-          });
+      Async.run(() -> {
+        Task<?> consumer = createTask(() -> consume(queue, out));
+        try {
+          with(
+              timeout(Duration.ofMillis(arguments.millis())),
+              limit -> {
+                produce(queue, out);
+              });
+        } catch (TimeoutError over) {
+          out.println("the time is over");
+        } finally {
+          consumer.cancel();
+        }
+      });
     } catch (CancelledError interrupted) {
       out.println("interrupted");
     }

@@ -26,18 +26,15 @@ final class GatherExample implements Example {
 
   @Override
   public void run(PrintStream out, Arguments arguments) {
-    Async.run(
-        () -> {
-          Stopwatch together = new Stopwatch();
-          out.println(
-              await(
-                  gather(() -> sleeping(out, 1), () -> sleeping(out, 2), () -> sleeping(out, 3))));
-          out.println("gather with sleep: " + together);
-          Stopwatch blocked = new Stopwatch();
-          out.println(
-              await(
-                  gather(() -> blocking(out, 1), () -> blocking(out, 2), () -> blocking(out, 3))));
-          out.println("gather with Thread.sleep: " + blocked);
-        });
+    Async.run(() -> {
+      Stopwatch together = new Stopwatch();
+      out.println(
+          await(gather(() -> sleeping(out, 1), () -> sleeping(out, 2), () -> sleeping(out, 3))));
+      out.println("gather with sleep: " + together);
+      Stopwatch blocked = new Stopwatch();
+      out.println(
+          await(gather(() -> blocking(out, 1), () -> blocking(out, 2), () -> blocking(out, 3))));
+      out.println("gather with Thread.sleep: " + blocked);
+    });
   }
 }

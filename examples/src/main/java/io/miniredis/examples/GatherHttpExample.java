@@ -26,14 +26,13 @@ final class GatherHttpExample implements Example {
 
       Stopwatch gathered = new Stopwatch();
       List<String> answers =
-          Async.run(
-              () -> {
-                List<Awaitable<String>> requests = new ArrayList<>();
-                for (int i = 0; i < REQUESTS; i++) {
-                  requests.add(() -> httpFetcher.fetch(server.page(100)));
-                }
-                return await(gather(requests));
-              });
+          Async.run(() -> {
+            List<Awaitable<String>> requests = new ArrayList<>();
+            for (int i = 0; i < REQUESTS; i++) {
+              requests.add(() -> httpFetcher.fetch(server.page(100)));
+            }
+            return await(gather(requests));
+          });
       answers.stream().sorted().forEach(out::println);
       out.println("gathered: " + gathered);
     }

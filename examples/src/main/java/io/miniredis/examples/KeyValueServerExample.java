@@ -33,13 +33,11 @@ public final class KeyValueServerExample implements Example {
   @Override
   public void run(PrintStream out, Arguments arguments) {
     try {
-      Async.run(
-          () -> {
-            Server server = listen(arguments.port(PORT));
-            out.println(
-                "listening on port " + server.port() + "; try: nc 127.0.0.1 " + server.port());
-            server.serveForever();
-          });
+      Async.run(() -> {
+        Server server = listen(arguments.port(PORT));
+        out.println("listening on port " + server.port() + "; try: nc 127.0.0.1 " + server.port());
+        server.serveForever();
+      });
     } catch (CancelledError interrupted) {
       out.println("closed");
     }

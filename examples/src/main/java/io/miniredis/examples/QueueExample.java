@@ -17,24 +17,23 @@ final class QueueExample implements Example {
   @Override
   public void run(PrintStream out, Arguments arguments) {
     WorkLog log = new WorkLog(out);
-    Async.run(
-        () -> {
-          Queue<Integer> queue = new Queue<>(5);
-          List<Task<?>> consumers = new ArrayList<>();
-          for (String name : List.of("consumer-1", "consumer-2", "consumer-3")) {
-            consumers.add(createTask(name, () -> consume(queue, name, log)));
-          }
-          for (int job = 0; job < WorkLog.JOBS; job++) {
-            queue.put(job);
-            log.put(job);
-          }
-          queue.shutdown();
-          queue.join();
-          for (Task<?> consumer : consumers) {
-            await(consumer);
-          }
-          log.summary();
-        });
+    Async.run(() -> {
+      Queue<Integer> queue = new Queue<>(5);
+      List<Task<?>> consumers = new ArrayList<>();
+      for (String name : List.of("consumer-1", "consumer-2", "consumer-3")) {
+        consumers.add(createTask(name, () -> consume(queue, name, log)));
+      }
+      for (int job = 0; job < WorkLog.JOBS; job++) {
+        queue.put(job);
+        log.put(job);
+      }
+      queue.shutdown();
+      queue.join();
+      for (Task<?> consumer : consumers) {
+        await(consumer);
+      }
+      log.summary();
+    });
   }
 
   private static void consume(Queue<Integer> queue, String name, WorkLog log) {

@@ -13,45 +13,44 @@ import java.io.PrintStream;
 final class TaskExample implements Example {
   @Override
   public void run(PrintStream out, Arguments arguments) {
-    Async.run(
-        () -> {
-          Task<Integer> sum =
-              createTask(
-                  "adder",
-                  () -> {
-                    sleep(0.02);
-                    return 1 + 2;
-                  });
-          out.println(sum.getName() + " is done: " + sum.done());
-          out.println(sum.getName() + " gave " + await(sum));
+    Async.run(() -> {
+      Task<Integer> sum =
+          createTask(
+              "adder",
+              () -> {
+                sleep(0.02);
+                return 1 + 2;
+              });
+      out.println(sum.getName() + " is done: " + sum.done());
+      out.println(sum.getName() + " gave " + await(sum));
 
-          Task<?> sleeper =
-              createTask(
-                  "sleeper",
-                  () -> {
-                    try {
-                      sleep(3600.0);
-                    } finally {
-                      out.println("sleeper cleans up");
-                    }
-                  });
-          sleep(0);
-          sleeper.cancel("enough");
-          try {
-            await(sleeper);
-          } catch (CancelledError cancelled) {
-            out.println("sleeper was cancelled: " + sleeper.cancelled());
-          }
+      Task<?> sleeper =
+          createTask(
+              "sleeper",
+              () -> {
+                try {
+                  sleep(3600.0);
+                } finally {
+                  out.println("sleeper cleans up");
+                }
+              });
+      sleep(0);
+      sleeper.cancel("enough");
+      try {
+        await(sleeper);
+      } catch (CancelledError cancelled) {
+        out.println("sleeper was cancelled: " + sleeper.cancelled());
+      }
 
-          Task<?> failing =
-              createTask(
-                  "failing",
-                  () -> {
-                    throw new IllegalStateException("boom");
-                  });
-          failing.addDoneCallback(
-              done -> out.println("callback sees " + String.valueOf(done.exception())));
-          sleep(0.01);
-        });
+      Task<?> failing =
+          createTask(
+              "failing",
+              () -> {
+                throw new IllegalStateException("boom");
+              });
+      failing.addDoneCallback(
+          done -> out.println("callback sees " + String.valueOf(done.exception())));
+      sleep(0.01);
+    });
   }
 }

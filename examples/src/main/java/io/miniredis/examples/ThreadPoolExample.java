@@ -24,26 +24,24 @@ final class ThreadPoolExample implements Example {
   @Override
   public void run(PrintStream out, Arguments arguments) {
     try (ExecutorService pool = Executors.newFixedThreadPool(3)) {
-      Async.run(
-          () -> {
-            Stopwatch watch = new Stopwatch();
-            Task<?> heart =
-                createTask(
-                    () -> {
-                      for (int i = 0; i < 2; i++) {
-                        out.println("the loop is free");
-                        sleep(0.05);
-                      }
-                    });
-            out.println(
-                await(
-                    gather(
-                        runInExecutor(pool, () -> blocking(1)),
-                        runInExecutor(pool, () -> blocking(2)),
-                        runInExecutor(null, () -> blocking(3)))));
-            await(heart);
-            out.println("took " + watch);
-          });
+      Async.run(() -> {
+        Stopwatch watch = new Stopwatch();
+        Task<?> heart =
+            createTask(() -> {
+              for (int i = 0; i < 2; i++) {
+                out.println("the loop is free");
+                sleep(0.05);
+              }
+            });
+        out.println(
+            await(
+                gather(
+                    runInExecutor(pool, () -> blocking(1)),
+                    runInExecutor(pool, () -> blocking(2)),
+                    runInExecutor(null, () -> blocking(3)))));
+        await(heart);
+        out.println("took " + watch);
+      });
     }
   }
 }

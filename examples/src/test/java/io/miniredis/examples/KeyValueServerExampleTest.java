@@ -28,9 +28,8 @@ class KeyValueServerExampleTest {
   void start() {
     server =
         Thread.ofPlatform()
-            .start(
-                () ->
-                    new KeyValueServerExample().run(output.stream(), Arguments.of("--port", "0")));
+            .start(() ->
+                new KeyValueServerExample().run(output.stream(), Arguments.of("--port", "0")));
     Await.until("the server listens", () -> !output.lines().isEmpty());
     String line = output.lines().get(0);
     port = Integer.parseInt(line.replaceAll(".* (\\d+)$", "$1"));

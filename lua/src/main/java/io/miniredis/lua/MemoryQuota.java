@@ -168,11 +168,10 @@ final class MemoryQuota {
       return 40L + s.length();
     } else if (o instanceof LuaTable t) {
       if (!t.isUnopened()) {
-        t.forEach(
-            (key, value) -> {
-              push(key, rest);
-              push(value, rest);
-            });
+        t.forEach((key, value) -> {
+          push(key, rest);
+          push(value, rest);
+        });
       }
       if (t.meta != null) {
         rest.add(t.meta);

@@ -114,12 +114,11 @@ final class TableLibrary {
   private static int maxN(LuaThread t) {
     double[] max = {0};
     t.table(1)
-        .forEach(
-            (key, value) -> {
-              if (key instanceof Double d && d > max[0]) {
-                max[0] = d;
-              }
-            });
+        .forEach((key, value) -> {
+          if (key instanceof Double d && d > max[0]) {
+            max[0] = d;
+          }
+        });
     return t.ret(max[0]);
   }
 

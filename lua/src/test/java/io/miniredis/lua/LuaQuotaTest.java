@@ -63,15 +63,14 @@ class LuaQuotaTest {
     int[] asked = {0};
     long[] last = {cpuNanos()};
     long[] longest = {0};
-    rt.watch(
-        () -> {
-          longest[0] = Math.max(longest[0], cpuNanos() - last[0]);
-          if (asked[0]++ > 20) {
-            throw new LuaState.Stopped("enough");
-          }
-          last[0] = cpuNanos();
-          return 10_000;
-        });
+    rt.watch(() -> {
+      longest[0] = Math.max(longest[0], cpuNanos() - last[0]);
+      if (asked[0]++ > 20) {
+        throw new LuaState.Stopped("enough");
+      }
+      last[0] = cpuNanos();
+      return 10_000;
+    });
     assertThatThrownBy(() -> run(program)).isInstanceOf(LuaState.Stopped.class);
     assertThat(longest[0])
         .as("CPU nanoseconds in which nobody was asked")
@@ -143,11 +142,10 @@ class LuaQuotaTest {
     String f = "local function f() return f end return ";
     assertThat(run(f + "f == " + "(".repeat(150) + "f" + (calls + ")").repeat(150)))
         .isEqualTo(true);
-    assertThatThrownBy(
-            () ->
-                run(
-                    "local t = setmetatable({}, {__index = function(t, k) return t[k] end}) return"
-                        + " t.x"))
+    assertThatThrownBy(() ->
+            run(
+                "local t = setmetatable({}, {__index = function(t, k) return t[k] end}) return"
+                    + " t.x"))
         .hasMessageContaining("C stack overflow");
     assertThatThrownBy(
             () -> run("local function f() return pcall(f) end error(select(2, f()) or 'deep')"))

@@ -16,16 +16,14 @@ class NumberTextTest {
 
   /** Short decimals, which are near ties, powers of ten, their neighbors, and any numbers. */
   private DoubleStream numbers() {
-    return DoubleStream.generate(
-            () ->
-                switch (random.nextInt(4)) {
-                  case 0 -> Double.parseDouble(random.nextInt(9999) + "5e-" + random.nextInt(9));
-                  case 1 -> Double.parseDouble("1e" + (random.nextInt(24) - 7));
-                  case 2 ->
-                      Double.parseDouble(
-                          "9".repeat(random.nextInt(15)) + "5e-" + random.nextInt(19));
-                  default -> Math.scalb(1 + random.nextDouble(), random.nextInt(80) - 20);
-                })
+    return DoubleStream.generate(() ->
+            switch (random.nextInt(4)) {
+              case 0 -> Double.parseDouble(random.nextInt(9999) + "5e-" + random.nextInt(9));
+              case 1 -> Double.parseDouble("1e" + (random.nextInt(24) - 7));
+              case 2 ->
+                  Double.parseDouble("9".repeat(random.nextInt(15)) + "5e-" + random.nextInt(19));
+              default -> Math.scalb(1 + random.nextDouble(), random.nextInt(80) - 20);
+            })
         .limit(5000)
         .flatMap(d -> DoubleStream.of(Math.nextDown(d), d, Math.nextUp(d)));
   }

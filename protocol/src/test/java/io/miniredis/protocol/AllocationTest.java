@@ -33,13 +33,12 @@ class AllocationTest {
     CommandDecoder decoder = new CommandDecoder();
     byte[] bytes = command.repeat(3).getBytes(StandardCharsets.ISO_8859_1);
     costsNothing(() -> decodeAll(decoder, bytes, bytes.length));
-    costsNothing(
-        () -> {
-          for (int to = bytes.length - command.length(); to < bytes.length; to++) {
-            decodeAll(decoder, bytes, to);
-            decoder.reset();
-          }
-        });
+    costsNothing(() -> {
+      for (int to = bytes.length - command.length(); to < bytes.length; to++) {
+        decodeAll(decoder, bytes, to);
+        decoder.reset();
+      }
+    });
   }
 
   private static void decodeAll(CommandDecoder decoder, byte[] bytes, int to)
@@ -56,42 +55,40 @@ class AllocationTest {
     byte[] value = new byte[300];
     for (int protocol = 2; protocol <= 3; protocol++) {
       writer.protocol(protocol);
-      costsNothing(
-          () -> {
-            for (int i = 0; i < 50; i++) {
-              writer.simple(SharedReplies.OK);
-              writer.simple("OK");
-              writer.error("ERR no such key");
-              writer.integer(i * 1000L);
-              writer.bulk(value);
-              writer.bulk(value, 10, i);
-              writer.bulk("text");
-              writer.bulkLong(-i);
-              writer.nil();
-              writer.bool(true);
-              writer.doubleValue(i);
-              writer.doubleValue(i / 10.0);
-              long token = writer.beginMap();
-              writer.nilArray();
-              writer.endMap(token, 100L * i);
-              writer.rewind(writer.mark());
-            }
-            writer.clear();
-          });
+      costsNothing(() -> {
+        for (int i = 0; i < 50; i++) {
+          writer.simple(SharedReplies.OK);
+          writer.simple("OK");
+          writer.error("ERR no such key");
+          writer.integer(i * 1000L);
+          writer.bulk(value);
+          writer.bulk(value, 10, i);
+          writer.bulk("text");
+          writer.bulkLong(-i);
+          writer.nil();
+          writer.bool(true);
+          writer.doubleValue(i);
+          writer.doubleValue(i / 10.0);
+          long token = writer.beginMap();
+          writer.nilArray();
+          writer.endMap(token, 100L * i);
+          writer.rewind(writer.mark());
+        }
+        writer.clear();
+      });
     }
   }
 
   @Test
   void readsAndWritesNumbers() throws ProtocolException {
     byte[] text = new byte[Numbers.MAX_DOUBLE_BYTES];
-    costsNothing(
-        () -> {
-          int end = Numbers.write(-1234567890123L, text, 0);
-          Numbers.isLong(text, 0, end);
-          Numbers.parseLong(text, 0, end);
-          Numbers.formatDouble(0.1, text, 0);
-          Numbers.formatDouble(1.2345678901234567e-200, text, 0);
-        });
+    costsNothing(() -> {
+      int end = Numbers.write(-1234567890123L, text, 0);
+      Numbers.isLong(text, 0, end);
+      Numbers.parseLong(text, 0, end);
+      Numbers.formatDouble(0.1, text, 0);
+      Numbers.formatDouble(1.2345678901234567e-200, text, 0);
+    });
   }
 
   private static void costsNothing(Work work) throws ProtocolException {

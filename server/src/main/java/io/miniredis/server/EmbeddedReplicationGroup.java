@@ -62,10 +62,9 @@ public final class EmbeddedReplicationGroup implements Deployment {
     shard.requireOpen();
     return shard.masters().stream()
         .findFirst()
-        .orElseThrow(
-            () ->
-                new IllegalStateException(
-                    "the replication group has no leader: a majority of its nodes is down or partitioned"));
+        .orElseThrow(() ->
+            new IllegalStateException(
+                "the replication group has no leader: a majority of its nodes is down or partitioned"));
   }
 
   /** The running nodes beside the leader, also those that are cut off. */

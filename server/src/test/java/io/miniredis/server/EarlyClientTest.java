@@ -37,12 +37,11 @@ class EarlyClientTest {
     List<TestClient> early = new ArrayList<>();
     long begin = System.nanoTime();
     MiniRedis server =
-        start(
-            listening -> {
-              early.add(new TestClient("127.0.0.1", listening.port()));
-              early.getFirst().write("SET", "k", "v");
-              LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(100)); // a load of this length
-            });
+        start(listening -> {
+          early.add(new TestClient("127.0.0.1", listening.port()));
+          early.getFirst().write("SET", "k", "v");
+          LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(100)); // a load of this length
+        });
     boolean inTime = System.nanoTime() - begin < TimeUnit.MILLISECONDS.toNanos(500);
     try (server;
         TestClient client = early.getFirst()) {

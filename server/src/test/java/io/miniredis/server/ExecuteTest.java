@@ -80,7 +80,8 @@ class ExecuteTest {
           """
           select 1, MULTI, EXEC, WATCH k, SUBSCRIBE a, PSUBSCRIBE a b, MONITOR, AUTH u p, HELLO 3, \
           RESET, QUIT, READONLY, ASKING, client setname n, CLIENT REPLY OFF, CLIENT TRACKING ON, \
-          CLIENT NO-TOUCH ON, CLIENT ID, SCRIPT DEBUG YES, HIMPORT PREPARE s f, PSYNC ? -1"""
+          CLIENT NO-TOUCH ON, CLIENT ID, SCRIPT DEBUG YES, HIMPORT PREPARE s f, PSYNC ? -1\
+          """
               .split(", ", -1)) {
         assertThatThrownBy(() -> redis.execute(line.split(" ")), line)
             .isInstanceOf(IllegalArgumentException.class)
@@ -116,12 +117,11 @@ class ExecuteTest {
     for (int i = 0; i < 20; i++) {
       MiniRedis redis = MiniRedis.start();
       FutureTask<Void> calls =
-          new FutureTask<>(
-              () -> {
-                while (true) {
-                  redis.execute("PING");
-                }
-              });
+          new FutureTask<>(() -> {
+            while (true) {
+              redis.execute("PING");
+            }
+          });
       Thread.ofPlatform().daemon().start(calls);
       redis.execute("PING");
       redis.close();

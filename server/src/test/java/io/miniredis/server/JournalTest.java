@@ -212,9 +212,8 @@ class JournalTest {
 
     assertThat(server.journal().entries())
         .hasSizeBetween(5, 25)
-        .allMatch(
-            entry ->
-                String.valueOf(entry.reply()).matches("\\[\\(nil\\), \"v{4000,4096}\\.\\.\\."));
+        .allMatch(entry ->
+            String.valueOf(entry.reply()).matches("\\[\\(nil\\), \"v{4000,4096}\\.\\.\\."));
   }
 
   @Test
@@ -233,13 +232,15 @@ class JournalTest {
         .hasMessage(
             """
             Expected 'SET other' from client shop once, but did not find it. Commands of that name:
-              [shop] set k v nx -> OK""");
+              [shop] set k v nx -> OK\
+            """);
     assertThatThrownBy(() -> journal.assertOrder("KEYS", "SET"))
         .hasMessage(
             """
             Expected the order 'KEYS', 'SET', but found no 'SET' after 'KEYS'. Commands of these names:
               [shop] set k v nx -> OK
-              [other] KEYS * -> ["k"]""");
+              [other] KEYS * -> ["k"]\
+            """);
   }
 
   @Test
@@ -452,7 +453,8 @@ class JournalTest {
             Keys of database 3:
               "a b" (string, expires in 5000 ms)
             Last commands:
-              [shop] RPUSH jobs a -> 1""");
+              [shop] RPUSH jobs a -> 1\
+            """);
     server.close();
     assertThat(server.report()).startsWith("The keys cannot be read").contains("RPUSH");
   }

@@ -341,13 +341,12 @@ class ServerSnapshotTest {
               "rename-command",
               cluster.snapshot(),
               "masters=1 and replicas=0 cannot be restored on a single server")
-          .forEach(
-              (snapshot, reason) -> {
-                assertThatIllegalArgumentException()
-                    .isThrownBy(() -> server.restore(snapshot))
-                    .withMessageContaining(reason);
-                assertThatIllegalArgumentException().isThrownBy(() -> server.setBaseline(snapshot));
-              });
+          .forEach((snapshot, reason) -> {
+            assertThatIllegalArgumentException()
+                .isThrownBy(() -> server.restore(snapshot))
+                .withMessageContaining(reason);
+            assertThatIllegalArgumentException().isThrownBy(() -> server.setBaseline(snapshot));
+          });
       assertThatIllegalArgumentException().isThrownBy(() -> cluster.restore(small));
     }
     assertThat(send("GET k")).isEqualTo("v");

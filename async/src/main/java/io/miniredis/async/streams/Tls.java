@@ -60,12 +60,11 @@ final class Tls {
     io.netty.util.concurrent.Future<Channel> shaken = handler.handshakeFuture();
     if (!shaken.isDone()) {
       Future<@Nullable Void> done = transport.loop.createFuture();
-      shaken.addListener(
-          f -> {
-            if (!done.done()) {
-              done.setResult(null);
-            }
-          });
+      shaken.addListener(f -> {
+        if (!done.done()) {
+          done.setResult(null);
+        }
+      });
       boolean over = false;
       try {
         done.await();

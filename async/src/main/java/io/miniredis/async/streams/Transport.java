@@ -275,12 +275,11 @@ final class Transport extends ChannelInboundHandlerAdapter {
   static void await(EventLoop loop, ChannelFuture future) throws IOException {
     if (!future.isDone()) {
       Future<@Nullable Void> done = loop.createFuture();
-      future.addListener(
-          f -> {
-            if (!done.done()) {
-              done.setResult(null);
-            }
-          });
+      future.addListener(f -> {
+        if (!done.done()) {
+          done.setResult(null);
+        }
+      });
       done.await();
     }
     Throwable problem = future.cause();

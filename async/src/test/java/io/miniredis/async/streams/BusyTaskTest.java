@@ -24,15 +24,14 @@ class BusyTaskTest {
   }
 
   private static void connected(Body body) {
-    Async.run(
-        () -> {
-          try (ServerSocket listener = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"));
-              Connection connection = openConnection("127.0.0.1", listener.getLocalPort());
-              Socket peer = listener.accept()) {
-            peer.setTcpNoDelay(true);
-            body.run(connection.reader(), peer);
-          }
-        });
+    Async.run(() -> {
+      try (ServerSocket listener = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"));
+          Connection connection = openConnection("127.0.0.1", listener.getLocalPort());
+          Socket peer = listener.accept()) {
+        peer.setTcpNoDelay(true);
+        body.run(connection.reader(), peer);
+      }
+    });
   }
 
   private static void compute(Duration time) {
@@ -44,34 +43,31 @@ class BusyTaskTest {
 
   @Test
   void aLineIsReadWithinAFewTurnsOfATaskThatComputesAndYields() {
-    connected(
-        (reader, peer) -> {
-          int turns = 0;
-          for (int i = 0; i < 10; i++) {
-            Task<byte[]> read = createTask(() -> reader.readLine());
-            peer.getOutputStream().write("line\n".getBytes(UTF_8));
-            for (; !read.done(); turns++) {
-              compute(Duration.ofMillis(1));
-              sleep(0);
-            }
-          }
-          assertThat(turns).isLessThan(100);
-        });
+    connected((reader, peer) -> {
+      int turns = 0;
+      for (int i = 0; i < 10; i++) {
+        Task<byte[]> read = createTask(() -> reader.readLine());
+        peer.getOutputStream().write("line\n".getBytes(UTF_8));
+        for (; !read.done(); turns++) {
+          compute(Duration.ofMillis(1));
+          sleep(0);
+        }
+      }
+      assertThat(turns).isLessThan(100);
+    });
   }
 
   @Test
   void aTimeoutDoesNotFireForAReplyThatArrivedWhileAnotherTaskComputed() {
-    connected(
-        (reader, peer) -> {
-          Duration limit = Duration.ofMillis(20);
-          peer.getOutputStream().write("reply\n".getBytes(UTF_8));
-          createTask(
-              () -> {
-                compute(limit.multipliedBy(2));
-                sleep(0);
-              });
-          byte[] reply = waitFor(() -> reader.readLine(), limit);
-          assertThat(reply).asString(UTF_8).isEqualTo("reply\n");
-        });
+    connected((reader, peer) -> {
+      Duration limit = Duration.ofMillis(20);
+      peer.getOutputStream().write("reply\n".getBytes(UTF_8));
+      createTask(() -> {
+        compute(limit.multipliedBy(2));
+        sleep(0);
+      });
+      byte[] reply = waitFor(() -> reader.readLine(), limit);
+      assertThat(reply).asString(UTF_8).isEqualTo("reply\n");
+    });
   }
 }

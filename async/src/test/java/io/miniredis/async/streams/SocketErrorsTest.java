@@ -43,11 +43,10 @@ class SocketErrorsTest {
 
   /** Runs {@code body} beside a task that never waits, so that its thread polls the sockets. */
   private static void besideAHeartbeat(AsyncRunnable body) {
-    Async.run(
-        () -> {
-          createTask(() -> heartbeat());
-          body.run();
-        });
+    Async.run(() -> {
+      createTask(() -> heartbeat());
+      body.run();
+    });
   }
 
   private static void heartbeat() {
@@ -59,12 +58,11 @@ class SocketErrorsTest {
   private static void assertFailsHere(Class<? extends IOException> type, AsyncRunnable call) {
     assertThatThrownBy(() -> theCaller(call))
         .isExactlyInstanceOf(type)
-        .satisfies(
-            problem -> {
-              assertThat(problem.getStackTrace())
-                  .anyMatch(frame -> frame.getMethodName().equals("theCaller"));
-              assertThat(Throwables.getStackTrace(problem)).doesNotContain("heartbeat");
-            });
+        .satisfies(problem -> {
+          assertThat(problem.getStackTrace())
+              .anyMatch(frame -> frame.getMethodName().equals("theCaller"));
+          assertThat(Throwables.getStackTrace(problem)).doesNotContain("heartbeat");
+        });
   }
 
   private static void theCaller(AsyncRunnable call) throws Exception {
@@ -77,69 +75,64 @@ class SocketErrorsTest {
 
   @Test
   void aResetShowsEachCallerThatMeetsIt() {
-    besideAHeartbeat(
-        () -> {
-          try (ServerSocket listener = listener();
-              Connection connection = openConnection(HERE, listener.getLocalPort())) {
-            try (Socket peer = listener.accept()) {
-              peer.setSoLinger(true, 0);
-            }
-            assertFailsHere(ConnectionResetError.class, connection.reader()::readLine);
-            assertFailsHere(ConnectionResetError.class, connection.writer()::drain);
-            assertFailsHere(ConnectionResetError.class, connection.writer()::waitClosed);
-          }
-        });
+    besideAHeartbeat(() -> {
+      try (ServerSocket listener = listener();
+          Connection connection = openConnection(HERE, listener.getLocalPort())) {
+        try (Socket peer = listener.accept()) {
+          peer.setSoLinger(true, 0);
+        }
+        assertFailsHere(ConnectionResetError.class, connection.reader()::readLine);
+        assertFailsHere(ConnectionResetError.class, connection.writer()::drain);
+        assertFailsHere(ConnectionResetError.class, connection.writer()::waitClosed);
+      }
+    });
   }
 
   @Test
   void aFailureToConnectShowsTheCaller(@TempDir Path folder) {
-    besideAHeartbeat(
-        () -> {
-          assertFailsHere(ConnectException.class, () -> openConnection(HERE, FreePorts.next()));
-          assertFailsHere(UnknownHostException.class, () -> openConnection("[no address", 1));
-          assertFailsHere(
-              SocketException.class, () -> Streams.openUnixConnection(folder.resolve("none")));
-        });
+    besideAHeartbeat(() -> {
+      assertFailsHere(ConnectException.class, () -> openConnection(HERE, FreePorts.next()));
+      assertFailsHere(UnknownHostException.class, () -> openConnection("[no address", 1));
+      assertFailsHere(
+          SocketException.class, () -> Streams.openUnixConnection(folder.resolve("none")));
+    });
   }
 
   @Test
   void aFailureToListenShowsTheCaller() {
-    besideAHeartbeat(
-        () -> {
-          try (ServerSocket taken = listener()) {
-            assertFailsHere(
-                BindException.class,
-                () -> startServer((reader, writer) -> {}, HERE, taken.getLocalPort()));
-          }
-        });
+    besideAHeartbeat(() -> {
+      try (ServerSocket taken = listener()) {
+        assertFailsHere(
+            BindException.class,
+            () -> startServer((reader, writer) -> {}, HERE, taken.getLocalPort()));
+      }
+    });
   }
 
   @Test
   void aFailedHandshakeShowsTheCaller() {
-    besideAHeartbeat(
-        () -> {
-          StreamOptions tls = StreamOptions.defaults().tls(SSLContext.getDefault());
-          try (Server plain =
-              startServer((reader, writer) -> writer.write("this is not TLS\n"), HERE, 0)) {
-            assertFailsHere(SSLException.class, () -> openConnection(HERE, plain.port(), tls));
-          }
-        });
+    besideAHeartbeat(() -> {
+      StreamOptions tls = StreamOptions.defaults().tls(SSLContext.getDefault());
+      try (Server plain =
+          startServer((reader, writer) -> writer.write("this is not TLS\n"), HERE, 0)) {
+        assertFailsHere(SSLException.class, () -> openConnection(HERE, plain.port(), tls));
+      }
+    });
   }
 
   @Test
   void abortSendsWhatTheSocketAcceptsAtOnce() {
-    Async.run(
-        () -> {
-          try (ServerSocket listener = listener();
-              Connection connection = openConnection(HERE, listener.getLocalPort());
-              Socket peer = listener.accept()) {
-            connection.writer().write("bye\n");
-            connection.writer().drain();
-            connection.writer().abort();
-            connection.writer().waitClosed();
-            assertThat(peer.getInputStream().readAllBytes()).asString(UTF_8).isEqualTo("bye\n");
-          }
-        });
+    Async.run(() -> {
+      try (ServerSocket listener = listener();
+          Connection connection = openConnection(HERE, listener.getLocalPort());
+          Socket peer = listener.accept()) {
+        connection.writer().write("bye\n");
+        connection.writer().drain();
+        connection.writer().abort();
+        connection.writer().waitClosed();
+        assertThat(peer.getInputStream().readAllBytes()).asString(UTF_8).isEqualTo("bye\n");
+      }
+    });
   }
 
   /** Echoes lines. After {@code connect}, it first prints the result of opening a connection. */
@@ -147,14 +140,13 @@ class SocketErrorsTest {
     private EchoServer() {}
 
     public static void main(String[] args) {
-      Async.run(
-          () -> {
-            EventLoop.getRunningLoop()
-                .setExceptionHandler((loop, problem) -> System.out.println(problem));
-            Server server = startServer(EchoServer::echo, HERE, 0);
-            System.out.println(server.port());
-            server.serveForever();
-          });
+      Async.run(() -> {
+        EventLoop.getRunningLoop()
+            .setExceptionHandler((loop, problem) -> System.out.println(problem));
+        Server server = startServer(EchoServer::echo, HERE, 0);
+        System.out.println(server.port());
+        server.serveForever();
+      });
     }
 
     private static void echo(StreamReader reader, StreamWriter writer) throws IOException {
@@ -204,25 +196,24 @@ class SocketErrorsTest {
     private GreedyClient() {}
 
     public static void main(String[] args) {
-      Async.run(
-          () -> {
-            EventLoop.getRunningLoop()
-                .setExceptionHandler((loop, problem) -> System.out.println(problem));
-            var busy = createTask(() -> heartbeat());
-            try (ServerSocket listener = new ServerSocket(0, 200, InetAddress.getByName(HERE))) {
-              List<Connection> connections = new ArrayList<>();
-              try {
-                while (true) {
-                  connections.add(openConnection(HERE, listener.getLocalPort()));
-                }
-              } catch (IOException exhausted) {
-                busy.cancel();
-                sleep(Duration.ofMillis(50));
-              }
-              connections.forEach(Connection::close);
+      Async.run(() -> {
+        EventLoop.getRunningLoop()
+            .setExceptionHandler((loop, problem) -> System.out.println(problem));
+        var busy = createTask(() -> heartbeat());
+        try (ServerSocket listener = new ServerSocket(0, 200, InetAddress.getByName(HERE))) {
+          List<Connection> connections = new ArrayList<>();
+          try {
+            while (true) {
+              connections.add(openConnection(HERE, listener.getLocalPort()));
             }
-            System.out.println("no problem");
-          });
+          } catch (IOException exhausted) {
+            busy.cancel();
+            sleep(Duration.ofMillis(50));
+          }
+          connections.forEach(Connection::close);
+        }
+        System.out.println("no problem");
+      });
     }
   }
 

@@ -25,13 +25,12 @@ class StreamReaderTest {
   private StreamReader reader;
 
   private void with(int limit, AsyncRunnable body) {
-    TestLoop.run(
-        () -> {
-          reader =
-              new StreamReader(
-                  EventLoop.getRunningLoop(), limit, on -> socket.add(on ? "resume" : "pause"));
-          body.run();
-        });
+    TestLoop.run(() -> {
+      reader =
+          new StreamReader(
+              EventLoop.getRunningLoop(), limit, on -> socket.add(on ? "resume" : "pause"));
+      body.run();
+    });
   }
 
   private void with(AsyncRunnable body) {
@@ -52,24 +51,22 @@ class StreamReaderTest {
 
   @Test
   void readReturnsAvailableBytesUpToTheGivenNumber() {
-    with(
-        () -> {
-          feed("abcdef");
-          assertThat(text(reader.read(4))).isEqualTo("abcd");
-          assertThat(text(reader.read(4))).isEqualTo("ef");
-        });
+    with(() -> {
+      feed("abcdef");
+      assertThat(text(reader.read(4))).isEqualTo("abcd");
+      assertThat(text(reader.read(4))).isEqualTo("ef");
+    });
   }
 
   @Test
   void readWaitsForTheFirstByteAndNotForMore() {
-    with(
-        () -> {
-          Task<byte[]> reading = createTask(() -> reader.read(100));
-          sleep(1.0);
-          assertThat(reading.done()).isFalse();
-          feed("x");
-          assertThat(text(await(reading))).isEqualTo("x");
-        });
+    with(() -> {
+      Task<byte[]> reading = createTask(() -> reader.read(100));
+      sleep(1.0);
+      assertThat(reading.done()).isFalse();
+      feed("x");
+      assertThat(text(await(reading))).isEqualTo("x");
+    });
   }
 
   @Test
@@ -79,12 +76,11 @@ class StreamReaderTest {
 
   @Test
   void readAtTheEndReturnsNothing() {
-    with(
-        () -> {
-          reader.feedEof();
-          assertThat(reader.read(10)).isEmpty();
-          assertThat(reader.read(10)).isEmpty();
-        });
+    with(() -> {
+      reader.feedEof();
+      assertThat(reader.read(10)).isEmpty();
+      assertThat(reader.read(10)).isEmpty();
+    });
   }
 
   @Test
@@ -105,40 +101,37 @@ class StreamReaderTest {
 
   @Test
   void atEofIsTrueWhenAllBytesWereRead() {
-    with(
-        () -> {
-          assertThat(reader.atEof()).isFalse();
-          feed("x");
-          reader.feedEof();
-          assertThat(reader.atEof()).isFalse();
-          reader.read(1);
-          assertThat(reader.atEof()).isTrue();
-        });
+    with(() -> {
+      assertThat(reader.atEof()).isFalse();
+      feed("x");
+      reader.feedEof();
+      assertThat(reader.atEof()).isFalse();
+      reader.read(1);
+      assertThat(reader.atEof()).isTrue();
+    });
   }
 
   @Test
   void aLineKeepsItsNewlineAndMayArriveInPieces() {
-    with(
-        () -> {
-          feed("chunk1 ");
-          Task<byte[]> reading = createTask(() -> reader.readLine());
-          feed("chunk2 ");
-          sleep(0);
-          feed("chunk3 \nmore");
-          assertThat(text(await(reading))).isEqualTo("chunk1 chunk2 chunk3 \n");
-          assertThat(text(reader.read(10))).isEqualTo("more");
-        });
+    with(() -> {
+      feed("chunk1 ");
+      Task<byte[]> reading = createTask(() -> reader.readLine());
+      feed("chunk2 ");
+      sleep(0);
+      feed("chunk3 \nmore");
+      assertThat(text(await(reading))).isEqualTo("chunk1 chunk2 chunk3 \n");
+      assertThat(text(reader.read(10))).isEqualTo("more");
+    });
   }
 
   @Test
   void theLastLineMayLackItsNewline() {
-    with(
-        () -> {
-          feed("some data");
-          reader.feedEof();
-          assertThat(text(reader.readLine())).isEqualTo("some data");
-          assertThat(reader.readLine()).isEmpty();
-        });
+    with(() -> {
+      feed("some data");
+      reader.feedEof();
+      assertThat(text(reader.readLine())).isEqualTo("some data");
+      assertThat(reader.readLine()).isEmpty();
+    });
   }
 
   @Test
@@ -186,46 +179,42 @@ class StreamReaderTest {
 
   @Test
   void readUntilFindsASplitSeparator() {
-    with(
-        () -> {
-          feed("header\r");
-          Task<byte[]> reading = createTask(() -> reader.readUntil(bytes("\r\n\r\n")));
-          sleep(0);
-          feed("\n\r");
-          sleep(0);
-          feed("\nbody");
-          assertThat(text(await(reading))).isEqualTo("header\r\n\r\n");
-          assertThat(text(reader.read(9))).isEqualTo("body");
-        });
+    with(() -> {
+      feed("header\r");
+      Task<byte[]> reading = createTask(() -> reader.readUntil(bytes("\r\n\r\n")));
+      sleep(0);
+      feed("\n\r");
+      sleep(0);
+      feed("\nbody");
+      assertThat(text(await(reading))).isEqualTo("header\r\n\r\n");
+      assertThat(text(reader.read(9))).isEqualTo("body");
+    });
   }
 
   @Test
   void readUntilOfSeveralSeparatorsStopsAtTheOneThatEndsFirst() {
-    with(
-        () -> {
-          feed("aaaB?CxxC");
-          assertThat(text(reader.readUntil(bytes("C"), bytes("B?CxxC"), bytes("?C"))))
-              .isEqualTo("aaaB?C");
-          assertThat(text(reader.readUntil(bytes("C"), bytes("xx")))).isEqualTo("xx");
-        });
+    with(() -> {
+      feed("aaaB?CxxC");
+      assertThat(text(reader.readUntil(bytes("C"), bytes("B?CxxC"), bytes("?C"))))
+          .isEqualTo("aaaB?C");
+      assertThat(text(reader.readUntil(bytes("C"), bytes("xx")))).isEqualTo("xx");
+    });
   }
 
   @Test
   void readUntilWithoutASeparatorStopsAtNewlines() {
-    with(
-        () -> {
-          feed("a\nb");
-          assertThat(text(reader.readUntil())).isEqualTo("a\n");
-        });
+    with(() -> {
+      feed("a\nb");
+      assertThat(text(reader.readUntil())).isEqualTo("a\n");
+    });
   }
 
   @Test
   void anEmptySeparatorIsRefused() {
-    with(
-        () ->
-            assertThatThrownBy(() -> reader.readUntil(bytes("")))
-                .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("at least one byte"));
+    with(() ->
+        assertThatThrownBy(() -> reader.readUntil(bytes("")))
+            .isInstanceOf(IllegalArgumentException.class)
+            .hasMessageContaining("at least one byte"));
   }
 
   @Test
@@ -258,55 +247,51 @@ class StreamReaderTest {
 
   @Test
   void readUntilAtTheEndHasThePartialDataInItsError() {
-    with(
-        () -> {
-          feed("dataAA");
-          reader.feedEof();
-          IncompleteReadError end =
-              catchThrowableOfType(IncompleteReadError.class, () -> reader.readUntil(bytes("AAA")));
-          assertThat(text(end.partial())).isEqualTo("dataAA");
-          assertThat(end.expected()).isNull();
-          assertThat(reader.atEof()).isTrue();
-        });
+    with(() -> {
+      feed("dataAA");
+      reader.feedEof();
+      IncompleteReadError end =
+          catchThrowableOfType(IncompleteReadError.class, () -> reader.readUntil(bytes("AAA")));
+      assertThat(text(end.partial())).isEqualTo("dataAA");
+      assertThat(end.expected()).isNull();
+      assertThat(reader.atEof()).isTrue();
+    });
   }
 
   @Test
   void readExactlyWaitsForAllOfIt() {
-    with(
-        () -> {
-          Task<byte[]> reading = createTask(() -> reader.readExactly(6));
-          for (String part : List.of("ab", "cd", "efgh")) {
-            sleep(0);
-            assertThat(reading.done()).isFalse();
-            feed(part);
-          }
-          assertThat(text(await(reading))).isEqualTo("abcdef");
-          assertThat(text(reader.read(9))).isEqualTo("gh");
-        });
+    with(() -> {
+      Task<byte[]> reading = createTask(() -> reader.readExactly(6));
+      for (String part : List.of("ab", "cd", "efgh")) {
+        sleep(0);
+        assertThat(reading.done()).isFalse();
+        feed(part);
+      }
+      assertThat(text(await(reading))).isEqualTo("abcdef");
+      assertThat(text(reader.read(9))).isEqualTo("gh");
+    });
   }
 
   @Test
   void readExactlyAtTheEndHasThePartialDataInItsError() {
-    with(
-        () -> {
-          feed("abc");
-          reader.feedEof();
-          IncompleteReadError end =
-              catchThrowableOfType(IncompleteReadError.class, () -> reader.readExactly(5));
-          assertThat(text(end.partial())).isEqualTo("abc");
-          assertThat(end.expected()).isEqualTo(5);
-          assertThat(end).hasMessageContaining("3 of 5");
-          assertThat(reader.readExactly(0)).isEmpty();
-        });
+    with(() -> {
+      feed("abc");
+      reader.feedEof();
+      IncompleteReadError end =
+          catchThrowableOfType(IncompleteReadError.class, () -> reader.readExactly(5));
+      assertThat(text(end.partial())).isEqualTo("abc");
+      assertThat(end.expected()).isEqualTo(5);
+      assertThat(end).hasMessageContaining("3 of 5");
+      assertThat(reader.readExactly(0)).isEmpty();
+    });
   }
 
   @Test
   void aNegativeNumberIsRefusedByReadExactly() {
-    with(
-        () ->
-            assertThatThrownBy(() -> reader.readExactly(-1))
-                .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("was -1"));
+    with(() ->
+        assertThatThrownBy(() -> reader.readExactly(-1))
+            .isInstanceOf(IllegalArgumentException.class)
+            .hasMessageContaining("was -1"));
   }
 
   @Test
@@ -318,90 +303,81 @@ class StreamReaderTest {
 
   @Test
   void iterationYieldsLinesUntilTheEnd() {
-    with(
-        () -> {
-          feed("one\ntwo\nthree");
-          reader.feedEof();
-          List<String> lines = new ArrayList<>();
-          for (byte[] line : reader) {
-            lines.add(text(line));
-          }
-          assertThat(lines).containsExactly("one\n", "two\n", "three");
-        });
+    with(() -> {
+      feed("one\ntwo\nthree");
+      reader.feedEof();
+      List<String> lines = new ArrayList<>();
+      for (byte[] line : reader) {
+        lines.add(text(line));
+      }
+      assertThat(lines).containsExactly("one\n", "two\n", "three");
+    });
   }
 
   @Test
   void aSecondCoroutineThatWaitsIsRefused() {
-    with(
-        () -> {
-          Task<byte[]> first = createTask(() -> reader.read(1));
-          sleep(0);
-          assertThatThrownBy(() -> reader.readLine())
-              .isInstanceOf(RuntimeError.class)
-              .hasMessageContaining(
-                  "readUntil() called while another coroutine is already waiting");
-          feed("x");
-          assertThat(text(await(first))).isEqualTo("x");
-        });
+    with(() -> {
+      Task<byte[]> first = createTask(() -> reader.read(1));
+      sleep(0);
+      assertThatThrownBy(() -> reader.readLine())
+          .isInstanceOf(RuntimeError.class)
+          .hasMessageContaining("readUntil() called while another coroutine is already waiting");
+      feed("x");
+      assertThat(text(await(first))).isEqualTo("x");
+    });
   }
 
   @Test
   void aCancelledReadLosesNoBytes() {
-    with(
-        () -> {
-          feed("half");
-          Task<byte[]> reading = createTask(() -> reader.readLine());
-          sleep(0);
-          reading.cancel();
-          assertThatThrownBy(() -> await(reading)).isInstanceOf(CancelledError.class);
-          feed(" line\n");
-          assertThat(text(reader.readLine())).isEqualTo("half line\n");
-        });
+    with(() -> {
+      feed("half");
+      Task<byte[]> reading = createTask(() -> reader.readLine());
+      sleep(0);
+      reading.cancel();
+      assertThatThrownBy(() -> await(reading)).isInstanceOf(CancelledError.class);
+      feed(" line\n");
+      assertThat(text(reader.readLine())).isEqualTo("half line\n");
+    });
   }
 
   @Test
   void aCancelledReadToTheEndLosesNoBytes() {
-    with(
-        () -> {
-          feed("first");
-          Task<byte[]> reading = createTask(() -> reader.read());
-          sleep(0);
-          reading.cancel();
-          assertThatThrownBy(() -> await(reading)).isInstanceOf(CancelledError.class);
-          feed(" second");
-          reader.feedEof();
-          assertThat(text(reader.read())).isEqualTo("first second");
-        });
+    with(() -> {
+      feed("first");
+      Task<byte[]> reading = createTask(() -> reader.read());
+      sleep(0);
+      reading.cancel();
+      assertThatThrownBy(() -> await(reading)).isInstanceOf(CancelledError.class);
+      feed(" second");
+      reader.feedEof();
+      assertThat(text(reader.read())).isEqualTo("first second");
+    });
   }
 
   @Test
   void bytesThatArriveDuringACancellationAreKeptForTheNextRead() {
-    with(
-        () -> {
-          Task<byte[]> reading = createTask(() -> reader.read(10));
-          sleep(0);
-          feed("late");
-          reading.cancel();
-          assertThatThrownBy(() -> await(reading)).isInstanceOf(CancelledError.class);
-          assertThat(text(reader.read(10))).isEqualTo("late");
-        });
+    with(() -> {
+      Task<byte[]> reading = createTask(() -> reader.read(10));
+      sleep(0);
+      feed("late");
+      reading.cancel();
+      assertThatThrownBy(() -> await(reading)).isInstanceOf(CancelledError.class);
+      assertThat(text(reader.read(10))).isEqualTo("late");
+    });
   }
 
   @Test
   void aFailureEndsTheWaitingReadAndAllLaterOnes() {
-    with(
-        () -> {
-          Task<byte[]> reading = createTask(() -> reader.readLine());
-          sleep(0);
-          feed("lost");
-          reader.fail(new IOException("cut"));
-          assertThatThrownBy(() -> await(reading))
-              .isInstanceOf(IOException.class)
-              .hasMessage("cut");
-          assertThatThrownBy(() -> reader.read(1)).hasMessage("cut");
-          assertThatThrownBy(() -> reader.readExactly(1)).hasMessage("cut");
-          assertThatThrownBy(() -> reader.readUntil()).hasMessage("cut");
-        });
+    with(() -> {
+      Task<byte[]> reading = createTask(() -> reader.readLine());
+      sleep(0);
+      feed("lost");
+      reader.fail(new IOException("cut"));
+      assertThatThrownBy(() -> await(reading)).isInstanceOf(IOException.class).hasMessage("cut");
+      assertThatThrownBy(() -> reader.read(1)).hasMessage("cut");
+      assertThatThrownBy(() -> reader.readExactly(1)).hasMessage("cut");
+      assertThatThrownBy(() -> reader.readUntil()).hasMessage("cut");
+    });
   }
 
   @Test

@@ -30,14 +30,13 @@ class SubprocessTest {
 
   @Test
   void communicateReturnsBothOutputsAndTheExitCode() {
-    Async.run(
-        () -> {
-          try (Subprocess program = Subprocess.shell("cat; echo problem >&2; exit 3")) {
-            assertThat(program.communicate("some input"))
-                .isEqualTo(new Subprocess.Output(3, "some input", "problem\n"));
-            assertThat(program.returnCode()).isEqualTo(3);
-          }
-        });
+    Async.run(() -> {
+      try (Subprocess program = Subprocess.shell("cat; echo problem >&2; exit 3")) {
+        assertThat(program.communicate("some input"))
+            .isEqualTo(new Subprocess.Output(3, "some input", "problem\n"));
+        assertThat(program.returnCode()).isEqualTo(3);
+      }
+    });
   }
 
   @Test
@@ -47,12 +46,11 @@ class SubprocessTest {
       ForkJoinPool.commonPool().execute(() -> Await.latch(end));
     }
     try {
-      Async.run(
-          () -> {
-            try (Subprocess program = Subprocess.shell("exit 3")) {
-              assertThat(await(program)).isEqualTo(3);
-            }
-          });
+      Async.run(() -> {
+        try (Subprocess program = Subprocess.shell("exit 3")) {
+          assertThat(await(program)).isEqualTo(3);
+        }
+      });
     } finally {
       end.countDown();
     }
@@ -60,111 +58,102 @@ class SubprocessTest {
 
   @Test
   void aDialogueNeedsNoEndOfTheInput() {
-    Async.run(
-        () -> {
-          try (Subprocess cat = Subprocess.exec("cat")) {
-            for (String text : new String[] {"one\n", "two\n"}) {
-              cat.stdin().write(text);
-              cat.stdin().drain();
-              assertThat(line(cat.stdout())).isEqualTo(text);
-            }
-            cat.stdin().close();
-            assertThat(await(cat)).isZero();
-          }
-        });
+    Async.run(() -> {
+      try (Subprocess cat = Subprocess.exec("cat")) {
+        for (String text : new String[] {"one\n", "two\n"}) {
+          cat.stdin().write(text);
+          cat.stdin().drain();
+          assertThat(line(cat.stdout())).isEqualTo(text);
+        }
+        cat.stdin().close();
+        assertThat(await(cat)).isZero();
+      }
+    });
   }
 
   @Test
   void moreOutputThanTheBuffersHoldArrivesCompletely() {
-    Async.run(
-        () -> {
-          try (Subprocess program = Subprocess.shell("head -c 3000000 /dev/zero")) {
-            assertThat(program.stdout().readExactly(1)).hasSize(1);
-            assertThat(program.stdout().read()).hasSize(2_999_999);
-          }
-        });
+    Async.run(() -> {
+      try (Subprocess program = Subprocess.shell("head -c 3000000 /dev/zero")) {
+        assertThat(program.stdout().readExactly(1)).hasSize(1);
+        assertThat(program.stdout().read()).hasSize(2_999_999);
+      }
+    });
   }
 
   @Test
   void aTimeoutLeavesTheProcessRunningUntilItIsTerminated() {
-    Async.run(
-        () -> {
-          try (Subprocess sleeper = Subprocess.exec("sleep", "60")) {
-            assertThatThrownBy(() -> waitFor(sleeper, Duration.ofMillis(1)))
-                .isInstanceOf(TimeoutError.class);
-            assertThat(sleeper.returnCode()).isNull();
-            sleeper.terminate();
-            assertThat(await(sleeper)).isEqualTo(128 + 15);
-          }
-        });
+    Async.run(() -> {
+      try (Subprocess sleeper = Subprocess.exec("sleep", "60")) {
+        assertThatThrownBy(() -> waitFor(sleeper, Duration.ofMillis(1)))
+            .isInstanceOf(TimeoutError.class);
+        assertThat(sleeper.returnCode()).isNull();
+        sleeper.terminate();
+        assertThat(await(sleeper)).isEqualTo(128 + 15);
+      }
+    });
   }
 
   @Test
   void afterATimeoutCommunicateReturnsAllOutputOfTheKilledProcess() {
-    Async.run(
-        () -> {
-          try (Subprocess program = Subprocess.shell("printf ab; exec sleep 60")) {
-            program.stdout().readExactly(1);
-            assertThatThrownBy(() -> waitFor(() -> program.communicate(""), Duration.ofMillis(1)))
-                .isInstanceOf(TimeoutError.class);
-            program.kill();
-            assertThat(program.communicate("")).isEqualTo(new Subprocess.Output(128 + 9, "b", ""));
-          }
-        });
+    Async.run(() -> {
+      try (Subprocess program = Subprocess.shell("printf ab; exec sleep 60")) {
+        program.stdout().readExactly(1);
+        assertThatThrownBy(() -> waitFor(() -> program.communicate(""), Duration.ofMillis(1)))
+            .isInstanceOf(TimeoutError.class);
+        program.kill();
+        assertThat(program.communicate("")).isEqualTo(new Subprocess.Output(128 + 9, "b", ""));
+      }
+    });
   }
 
   @Test
   void cleanUpAtTheEndOfTheRunCanStillUseTheStreams() {
     List<String> output = new ArrayList<>();
-    Async.run(
-        () -> {
-          Async.createTask(
-              () -> {
-                try (Subprocess cat = Subprocess.exec("cat")) {
-                  assertThatThrownBy(cat::await).isInstanceOf(CancelledError.class);
-                  output.add(cat.communicate("goodbye").stdout());
-                }
-              });
-          Async.sleep(0);
-        });
+    Async.run(() -> {
+      Async.createTask(() -> {
+        try (Subprocess cat = Subprocess.exec("cat")) {
+          assertThatThrownBy(cat::await).isInstanceOf(CancelledError.class);
+          output.add(cat.communicate("goodbye").stdout());
+        }
+      });
+      Async.sleep(0);
+    });
     assertThat(output).containsExactly("goodbye");
   }
 
   @Test
   void writingToAProcessThatHasEndedFails() {
-    Async.run(
-        () -> {
-          try (Subprocess program = Subprocess.exec("true")) {
-            await(program);
-            program.stdin().write("nobody reads this");
-            assertThatThrownBy(program.stdin()::drain).isInstanceOf(IOException.class);
-          }
-        });
+    Async.run(() -> {
+      try (Subprocess program = Subprocess.exec("true")) {
+        await(program);
+        program.stdin().write("nobody reads this");
+        assertThatThrownBy(program.stdin()::drain).isInstanceOf(IOException.class);
+      }
+    });
   }
 
   @Test
   void anUnknownProgramIsAnError() {
-    Async.run(
-        () ->
-            assertThatThrownBy(() -> Subprocess.exec("no-such-program"))
-                .isInstanceOf(IOException.class)
-                .hasMessageContaining("no-such-program"));
+    Async.run(() ->
+        assertThatThrownBy(() -> Subprocess.exec("no-such-program"))
+            .isInstanceOf(IOException.class)
+            .hasMessageContaining("no-such-program"));
   }
 
   @Test
   void aProcessThatHasEndedLeavesNoTaskBehind() {
-    Async.run(
-        () -> {
-          await(Subprocess.exec("true"));
-          try (Subprocess unread = Subprocess.exec("yes")) {
-            unread.stdout().readLine();
-          }
-          for (Task<?> task : Async.allTasks()) {
-            if (task != Async.currentTask()) {
-              await(task);
-            }
-          }
-          assertThat(Async.allTasks()).hasSize(1);
-        });
+    Async.run(() -> {
+      await(Subprocess.exec("true"));
+      try (Subprocess unread = Subprocess.exec("yes")) {
+        unread.stdout().readLine();
+      }
+      for (Task<?> task : Async.allTasks()) {
+        if (task != Async.currentTask()) {
+          await(task);
+        }
+      }
+      assertThat(Async.allTasks()).hasSize(1);
+    });
   }
 }

@@ -87,180 +87,169 @@ class TlsTest {
 
   @Test
   void dataPassesBothWaysAndGetExtraInfoHasTheCertificate() {
-    run(
-        () -> {
-          Server server = startServer(TlsTest::echo, HERE, 0, tls());
-          Connection client = openConnection(HERE, server.port(), tls());
-          client.writer().write("secret\n");
-          client.writer().drain();
-          assertThat(text(client.reader().readLine())).isEqualTo("secret\n");
-          assertThat(client.writer().getExtraInfo("ssl_object")).isInstanceOf(SSLEngine.class);
-          assertThat(client.writer().getExtraInfo("peercert").toString()).contains("streams.test");
-          assertThat((String) client.writer().getExtraInfo("cipher")).startsWith("TLS_");
-          assertThat(client.writer().getExtraInfo("nothing")).isNull();
-          client.close();
-          client.writer().waitClosed();
-          server.close();
-          server.waitClosed();
-        });
+    run(() -> {
+      Server server = startServer(TlsTest::echo, HERE, 0, tls());
+      Connection client = openConnection(HERE, server.port(), tls());
+      client.writer().write("secret\n");
+      client.writer().drain();
+      assertThat(text(client.reader().readLine())).isEqualTo("secret\n");
+      assertThat(client.writer().getExtraInfo("ssl_object")).isInstanceOf(SSLEngine.class);
+      assertThat(client.writer().getExtraInfo("peercert").toString()).contains("streams.test");
+      assertThat((String) client.writer().getExtraInfo("cipher")).startsWith("TLS_");
+      assertThat(client.writer().getExtraInfo("nothing")).isNull();
+      client.close();
+      client.writer().waitClosed();
+      server.close();
+      server.waitClosed();
+    });
   }
 
   @Test
   @Tag("slow")
   void megabytesArriveUnchanged() {
-    run(
-        () -> {
-          byte[] data = new byte[3_000_000];
-          Arrays.fill(data, (byte) 'x');
-          Server server =
-              startServer(
-                  (reader, writer) -> {
-                    try (writer) {
-                      writer.write(reader.readExactly(data.length));
-                      writer.drain();
-                    }
-                  },
-                  HERE,
-                  0,
-                  tls());
-          Connection client = openConnection(HERE, server.port(), tls());
-          client.writer().write(data);
-          assertThat(client.reader().read()).isEqualTo(data);
-        });
+    run(() -> {
+      byte[] data = new byte[3_000_000];
+      Arrays.fill(data, (byte) 'x');
+      Server server =
+          startServer(
+              (reader, writer) -> {
+                try (writer) {
+                  writer.write(reader.readExactly(data.length));
+                  writer.drain();
+                }
+              },
+              HERE,
+              0,
+              tls());
+      Connection client = openConnection(HERE, server.port(), tls());
+      client.writer().write(data);
+      assertThat(client.reader().read()).isEqualTo(data);
+    });
   }
 
   @Test
   void tlsHasNoHalfClosedConnections() {
-    run(
-        () -> {
-          Server server = startServer(TlsTest::echo, HERE, 0, tls());
-          Connection client = openConnection(HERE, server.port(), tls());
-          assertThat(client.writer().canWriteEof()).isFalse();
-          assertThatThrownBy(() -> client.writer().writeEof())
-              .isInstanceOf(UnsupportedOperationException.class);
-        });
+    run(() -> {
+      Server server = startServer(TlsTest::echo, HERE, 0, tls());
+      Connection client = openConnection(HERE, server.port(), tls());
+      assertThat(client.writer().canWriteEof()).isFalse();
+      assertThatThrownBy(() -> client.writer().writeEof())
+          .isInstanceOf(UnsupportedOperationException.class);
+    });
   }
 
   @Test
   void aServerOfAnotherNameIsNotTrusted() {
-    run(
-        () -> {
-          Server server = startServer(TlsTest::echo, HERE, 0, tls());
-          assertThatThrownBy(
-                  () -> openConnection(HERE, server.port(), tls().serverHostname("other.test")))
-              .isInstanceOf(SSLException.class);
-          assertThatThrownBy(
-                  () -> openConnection(HERE, server.port(), StreamOptions.defaults().tls(context)))
-              .as("the host that was connected to is the name")
-              .isInstanceOf(SSLException.class);
-          openConnection(HERE, server.port(), tls().serverHostname("")).close();
-        });
+    run(() -> {
+      Server server = startServer(TlsTest::echo, HERE, 0, tls());
+      assertThatThrownBy(
+              () -> openConnection(HERE, server.port(), tls().serverHostname("other.test")))
+          .isInstanceOf(SSLException.class);
+      assertThatThrownBy(
+              () -> openConnection(HERE, server.port(), StreamOptions.defaults().tls(context)))
+          .as("the host that was connected to is the name")
+          .isInstanceOf(SSLException.class);
+      openConnection(HERE, server.port(), tls().serverHostname("")).close();
+    });
   }
 
   @Test
   void aServerThatIsNotTrustedIsNotConnectedTo() {
-    run(
-        () -> {
-          Server server = startServer(TlsTest::echo, HERE, 0, tls());
-          assertThatThrownBy(() -> openConnection(HERE, server.port(), tls().tls(trustsNobody)))
-              .isInstanceOf(SSLException.class);
-          server.close();
-          server.waitClosed();
-        });
+    run(() -> {
+      Server server = startServer(TlsTest::echo, HERE, 0, tls());
+      assertThatThrownBy(() -> openConnection(HERE, server.port(), tls().tls(trustsNobody)))
+          .isInstanceOf(SSLException.class);
+      server.close();
+      server.waitClosed();
+    });
   }
 
   @Test
   void aPeerThatDoesNotSpeakTlsIsClosedWithoutReachingTheHandler() {
-    run(
-        () -> {
-          boolean[] reached = {false};
-          Server server =
-              startServer(
-                  (reader, writer) -> {
-                    reached[0] = true;
-                  },
-                  HERE,
-                  0,
-                  tls());
-          int port = server.port();
-          Async.toThread(
-              () -> {
-                try (Socket socket = new Socket(HERE, port)) {
-                  socket.getOutputStream().write("GET / HTTP/1.0\r\n\r\n".getBytes("US-ASCII"));
-                  socket.getInputStream().readAllBytes();
-                }
-              });
-          server.close();
-          server.waitClosed();
-          assertThat(reached[0]).isFalse();
-        });
+    run(() -> {
+      boolean[] reached = {false};
+      Server server =
+          startServer(
+              (reader, writer) -> {
+                reached[0] = true;
+              },
+              HERE,
+              0,
+              tls());
+      int port = server.port();
+      Async.toThread(() -> {
+        try (Socket socket = new Socket(HERE, port)) {
+          socket.getOutputStream().write("GET / HTTP/1.0\r\n\r\n".getBytes("US-ASCII"));
+          socket.getInputStream().readAllBytes();
+        }
+      });
+      server.close();
+      server.waitClosed();
+      assertThat(reached[0]).isFalse();
+    });
   }
 
   @Test
   void aHandshakeThatTakesTooLongEndsTheConnection() {
-    run(
-        () -> {
-          Server server =
-              startServer(TlsTest::echo, HERE, 0, tls().handshakeTimeout(Duration.ofMillis(50)));
-          Connection silent = openConnection(HERE, server.port());
-          assertThat(silent.reader().read()).isEmpty();
-        });
+    run(() -> {
+      Server server =
+          startServer(TlsTest::echo, HERE, 0, tls().handshakeTimeout(Duration.ofMillis(50)));
+      Connection silent = openConnection(HERE, server.port());
+      assertThat(silent.reader().read()).isEmpty();
+    });
   }
 
   @Test
   void startTlsUpgradesTheConnection() {
-    run(
-        () -> {
-          Server server =
-              startServer(
-                  (reader, writer) -> {
-                    try (writer) {
-                      assertThat(text(reader.readLine())).isEqualTo("STARTTLS\n");
-                      writer.write("OK\n");
-                      writer.startTls(context, "");
-                      writer.write(reader.readLine());
-                      writer.drain();
-                    }
-                  },
-                  HERE,
-                  0);
-          Connection client = openConnection(HERE, server.port());
-          client.writer().write("STARTTLS\n");
-          assertThat(text(client.reader().readLine())).isEqualTo("OK\n");
-          client.writer().startTls(context, "streams.test");
-          assertThat(client.writer().getExtraInfo("cipher")).isNotNull();
-          client.writer().write("protected\n");
-          assertThat(text(client.reader().readLine())).isEqualTo("protected\n");
-        });
+    run(() -> {
+      Server server =
+          startServer(
+              (reader, writer) -> {
+                try (writer) {
+                  assertThat(text(reader.readLine())).isEqualTo("STARTTLS\n");
+                  writer.write("OK\n");
+                  writer.startTls(context, "");
+                  writer.write(reader.readLine());
+                  writer.drain();
+                }
+              },
+              HERE,
+              0);
+      Connection client = openConnection(HERE, server.port());
+      client.writer().write("STARTTLS\n");
+      assertThat(text(client.reader().readLine())).isEqualTo("OK\n");
+      client.writer().startTls(context, "streams.test");
+      assertThat(client.writer().getExtraInfo("cipher")).isNotNull();
+      client.writer().write("protected\n");
+      assertThat(text(client.reader().readLine())).isEqualTo("protected\n");
+    });
   }
 
   @Test
   void startTlsRefusesBufferedPlainBytes() {
-    run(
-        () -> {
-          Server server = startServer((reader, writer) -> writer.write("OK\ninjected\n"), HERE, 0);
-          Connection client = openConnection(HERE, server.port());
-          client.reader().readLine();
-          assertThatThrownBy(() -> client.writer().startTls(context, "streams.test"))
-              .isInstanceOf(SSLException.class)
-              .hasMessageContaining("9 bytes came in before TLS began");
-        });
+    run(() -> {
+      Server server = startServer((reader, writer) -> writer.write("OK\ninjected\n"), HERE, 0);
+      Connection client = openConnection(HERE, server.port());
+      client.reader().readLine();
+      assertThatThrownBy(() -> client.writer().startTls(context, "streams.test"))
+          .isInstanceOf(SSLException.class)
+          .hasMessageContaining("9 bytes came in before TLS began");
+    });
   }
 
   @Test
   void abortSendsWhatTheSocketAcceptsAtOnce() {
-    run(
-        () -> {
-          StreamHandler leaves =
-              (reader, writer) -> {
-                writer.write(reader.readLine());
-                writer.abort();
-              };
-          try (Server server = startServer(leaves, HERE, 0, tls());
-              Connection client = openConnection(HERE, server.port(), tls())) {
-            client.writer().write("bye\n");
-            assertThat(text(client.reader().read())).isEqualTo("bye\n");
-          }
-        });
+    run(() -> {
+      StreamHandler leaves =
+          (reader, writer) -> {
+            writer.write(reader.readLine());
+            writer.abort();
+          };
+      try (Server server = startServer(leaves, HERE, 0, tls());
+          Connection client = openConnection(HERE, server.port(), tls())) {
+        client.writer().write("bye\n");
+        assertThat(text(client.reader().read())).isEqualTo("bye\n");
+      }
+    });
   }
 }

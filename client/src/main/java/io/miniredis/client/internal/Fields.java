@@ -107,16 +107,15 @@ public final class Fields {
    */
   public Components components(String type) {
     List<@Nullable Object> all = new ArrayList<>();
-    values.forEach(
-        (name, value) -> {
-          all.add(name);
-          all.add(
-              switch (name) {
-                case "payload", "value", "result" -> value;
-                case "headers" -> Utf8.bytes(readable(value));
-                default -> readable(value);
-              });
-        });
+    values.forEach((name, value) -> {
+      all.add(name);
+      all.add(
+          switch (name) {
+            case "payload", "value", "result" -> value;
+            case "headers" -> Utf8.bytes(readable(value));
+            default -> readable(value);
+          });
+    });
     return new Components(type, all.toArray());
   }
 

@@ -195,9 +195,8 @@ class ShadedJarTest {
     assertThat(loaded)
         .filteredOn(name -> name.matches("io\\.miniredis\\.(search|stack|lua)\\..*"))
         .isNotEmpty()
-        .allMatch(
-            name ->
-                name.matches(".*(Extension|Settings|ProbabilityType|RangeType|DuplicatePolicy).*"));
+        .allMatch(name ->
+            name.matches(".*(Extension|Settings|ProbabilityType|RangeType|DuplicatePolicy).*"));
     assertThat(loaded)
         .as("Netty's events for the Flight Recorder")
         .noneMatch(name -> name.matches(".*\\.netty\\.buffer\\.\\w+Event"));
@@ -227,9 +226,8 @@ class ShadedJarTest {
     assertThat(log).contains("reply :7");
     assertThat(loaded(log))
         .map(name -> name.substring(name.lastIndexOf('.') + 1))
-        .filteredOn(
-            name ->
-                name.matches("(Coroutine|Table|Math|String|Cjson|MessagePack|Struct|Bit)Library"))
+        .filteredOn(name ->
+            name.matches("(Coroutine|Table|Math|String|Cjson|MessagePack|Struct|Bit)Library"))
         .containsExactly("MathLibrary");
   }
 

@@ -21,11 +21,10 @@ final class HiddenArguments {
   /** Returns the arguments as the user has given them. */
   static List<String> restore(List<String> shown, Map<String, String> environment) {
     return IntStream.range(0, shown.size())
-        .mapToObj(
-            i ->
-                shown.get(i).equals(PLACEHOLDER)
-                    ? environment.getOrDefault(VARIABLE + i, PLACEHOLDER)
-                    : shown.get(i))
+        .mapToObj(i ->
+            shown.get(i).equals(PLACEHOLDER)
+                ? environment.getOrDefault(VARIABLE + i, PLACEHOLDER)
+                : shown.get(i))
         .toList();
   }
 }

@@ -75,15 +75,14 @@ final class RestoredConfiguration {
     } catch (AclRuleException e) {
       throw new IOException("a user of the backup is invalid here: " + e.getMessage(), e);
     }
-    users.forEach(
-        (name, line) -> {
-          User own = configured.find(name);
-          if (own == null || !line.equals(own.toLine())) {
-            (defined.containsKey(name) ? closed : returning).add(name);
-          } else if (!line.equals(ofBackup.getOrDefault(name, line))) {
-            replaced.add(name);
-          }
-        });
+    users.forEach((name, line) -> {
+      User own = configured.find(name);
+      if (own == null || !line.equals(own.toLine())) {
+        (defined.containsKey(name) ? closed : returning).add(name);
+      } else if (!line.equals(ofBackup.getOrDefault(name, line))) {
+        replaced.add(name);
+      }
+    });
     aclLines = new TreeMap<>(users);
     if (!hasDefaultLine) { // a line would override every later requirepass
       aclLines.remove(Users.DEFAULT, defaultUser);

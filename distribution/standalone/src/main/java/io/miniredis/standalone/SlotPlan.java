@@ -66,18 +66,17 @@ final class SlotPlan {
     Map<String, Integer> lacking = new TreeMap<>();
     shards.forEach((name, slots) -> lacking.put(name, sizes.getOrDefault(name, 0) - slots.size()));
     List<Move> moves = new ArrayList<>();
-    shards.forEach(
-        (source, slots) -> {
-          SlotSet surplus = lowest(slots, slots.size() - sizes.getOrDefault(source, 0));
-          for (Map.Entry<String, Integer> target : lacking.entrySet()) {
-            SlotSet moved = lowest(surplus, target.getValue());
-            if (!moved.isEmpty()) {
-              moves.add(new Move(source, target.getKey(), moved));
-              surplus = surplus.minus(moved);
-              target.setValue(target.getValue() - moved.size());
-            }
-          }
-        });
+    shards.forEach((source, slots) -> {
+      SlotSet surplus = lowest(slots, slots.size() - sizes.getOrDefault(source, 0));
+      for (Map.Entry<String, Integer> target : lacking.entrySet()) {
+        SlotSet moved = lowest(surplus, target.getValue());
+        if (!moved.isEmpty()) {
+          moves.add(new Move(source, target.getKey(), moved));
+          surplus = surplus.minus(moved);
+          target.setValue(target.getValue() - moved.size());
+        }
+      }
+    });
     return moves;
   }
 

@@ -83,11 +83,10 @@ final class TestServerProcess {
   private static Optional<ProcessHandle> parent() {
     return ProcessHandle.current()
         .parent()
-        .flatMap(
-            parent ->
-                parent.info().command().orElse("").endsWith("\\cmd.exe")
-                    ? parent.parent()
-                    : Optional.of(parent));
+        .flatMap(parent ->
+            parent.info().command().orElse("").endsWith("\\cmd.exe")
+                ? parent.parent()
+                : Optional.of(parent));
   }
 
   private static void stop(Server server) {

@@ -126,14 +126,13 @@ class ReshardingTest {
 
   private List<Long> sizes() {
     return Stream.of(0, 1, 2)
-        .map(
-            node ->
-                (long)
-                    cluster
-                        .node(node)
-                        .execute("CLUSTER", "SLOT-STATS", "SLOTSRANGE", "0", "16383")
-                        .list()
-                        .size())
+        .map(node ->
+            (long)
+                cluster
+                    .node(node)
+                    .execute("CLUSTER", "SLOT-STATS", "SLOTSRANGE", "0", "16383")
+                    .list()
+                    .size())
         .toList();
   }
 

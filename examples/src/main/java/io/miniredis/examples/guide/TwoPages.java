@@ -14,12 +14,11 @@ import java.util.List;
 public final class TwoPages {
   public static void main(String[] args) {
     List<String> pages =
-        Async.run(
-            () -> {
-              Task<String> first = createTask(() -> fetch("a")); // runs by itself from here on
-              sleep(Duration.ofMillis(100)); // other coroutines run meanwhile
-              return await(gather(first, () -> fetch("b")));
-            });
+        Async.run(() -> {
+          Task<String> first = createTask(() -> fetch("a")); // runs by itself from here on
+          sleep(Duration.ofMillis(100)); // other coroutines run meanwhile
+          return await(gather(first, () -> fetch("b")));
+        });
     System.out.println(pages);
   }
 

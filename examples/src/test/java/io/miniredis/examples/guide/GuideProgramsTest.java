@@ -176,22 +176,21 @@ class GuideProgramsTest {
         MiniRedisQueues queues = MiniRedisQueues.connect(server.uri())) {
       Queue<String> queue = queues.queue("q", Codec.string());
       queue.putAllNowait(Collections.nCopies(100, ""), PutOptions.defaults());
-      Async.run(
-          () -> {
-            long nanos = 100_000; // settles where the reply and the timeout race
-            for (int received = 0; received < 100; ) {
-              try {
-                Job<String> job =
-                    Async.waitFor(Async.wrapFuture(queue.async().get()), Duration.ofNanos(nanos));
-                assertThat(job.deliveries()).isOne();
-                Async.await(Async.wrapFuture(queue.async().taskDone(job)));
-                received++;
-                nanos = nanos / 2 + 1;
-              } catch (TimeoutError e) {
-                nanos *= 2;
-              }
-            }
-          });
+      Async.run(() -> {
+        long nanos = 100_000; // settles where the reply and the timeout race
+        for (int received = 0; received < 100; ) {
+          try {
+            Job<String> job =
+                Async.waitFor(Async.wrapFuture(queue.async().get()), Duration.ofNanos(nanos));
+            assertThat(job.deliveries()).isOne();
+            Async.await(Async.wrapFuture(queue.async().taskDone(job)));
+            received++;
+            nanos = nanos / 2 + 1;
+          } catch (TimeoutError e) {
+            nanos *= 2;
+          }
+        }
+      });
     }
   }
 }

@@ -277,13 +277,11 @@ final class InfoMetrics {
     if (row.length > 3) {
       addHeader(row[0], metric, row[3]);
     }
-    byLabels.forEach(
-        (labels, values) -> {
-          String value = values.getOrDefault(row[2], "0");
-          boolean millis = row[2].endsWith("_ms");
-          addSample(
-              metric + '{' + labels + more, millis ? Double.toString(shifted(value, 3)) : value);
-        });
+    byLabels.forEach((labels, values) -> {
+      String value = values.getOrDefault(row[2], "0");
+      boolean millis = row[2].endsWith("_ms");
+      addSample(metric + '{' + labels + more, millis ? Double.toString(shifted(value, 3)) : value);
+    });
   }
 
   private void addVersion() {
@@ -308,9 +306,8 @@ final class InfoMetrics {
     String metric =
         FIELD
             .matcher(row[1])
-            .replaceAll(
-                field ->
-                    Matcher.quoteReplacement(escaped(fields.getOrDefault(field.group(1), ""))));
+            .replaceAll(field ->
+                Matcher.quoteReplacement(escaped(fields.getOrDefault(field.group(1), ""))));
     int star = row[2].indexOf('*');
     Map<String, Double> samples = new TreeMap<>();
     if (star < 0) {
@@ -320,17 +317,14 @@ final class InfoMetrics {
     } else {
       String start = row[2].substring(0, star);
       String end = row[2].substring(star + 1);
-      fields.forEach(
-          (name, value) -> {
-            if (name.startsWith(start) && name.endsWith(end)) {
-              String label = name.substring(start.length(), name.length() - end.length());
-              boolean isMadeUp = start.equals("errorstat_") && !USUAL_CODE.matcher(label).matches();
-              samples.merge(
-                  metric.replace("*", isMadeUp ? "other" : label),
-                  Double.valueOf(value),
-                  Double::sum);
-            }
-          });
+      fields.forEach((name, value) -> {
+        if (name.startsWith(start) && name.endsWith(end)) {
+          String label = name.substring(start.length(), name.length() - end.length());
+          boolean isMadeUp = start.equals("errorstat_") && !USUAL_CODE.matcher(label).matches();
+          samples.merge(
+              metric.replace("*", isMadeUp ? "other" : label), Double.valueOf(value), Double::sum);
+        }
+      });
     }
     if (!samples.isEmpty() && row.length > 3) {
       addHeader(row[0], metric.replaceAll("\\{.*", ""), row[3]);
@@ -345,21 +339,20 @@ final class InfoMetrics {
     }
     addHeader("histogram", metric, help);
     parts(field)
-        .forEach(
-            (part, value) -> {
-              switch (part) {
-                case "usec" -> addSample(metric + "_sum", Double.toString(shifted(value, 6)));
-                case "count" -> {
-                  addSample(metric + "_bucket{le=\"+Inf\"}", value);
-                  addSample(metric + "_count", value);
-                }
-                default -> {
-                  BigDecimal bound = new BigDecimal(part.substring(2)).movePointLeft(6);
-                  String seconds = bound.stripTrailingZeros().toPlainString();
-                  addSample(metric + "_bucket{le=\"" + seconds + "\"}", value);
-                }
-              }
-            });
+        .forEach((part, value) -> {
+          switch (part) {
+            case "usec" -> addSample(metric + "_sum", Double.toString(shifted(value, 6)));
+            case "count" -> {
+              addSample(metric + "_bucket{le=\"+Inf\"}", value);
+              addSample(metric + "_count", value);
+            }
+            default -> {
+              BigDecimal bound = new BigDecimal(part.substring(2)).movePointLeft(6);
+              String seconds = bound.stripTrailingZeros().toPlainString();
+              addSample(metric + "_bucket{le=\"" + seconds + "\"}", value);
+            }
+          }
+        });
   }
 
   private void addDurations() {
@@ -368,22 +361,21 @@ final class InfoMetrics {
         "command_duration_seconds",
         "Number and duration of commands; quantiles since the last reset.");
     TreeSet<String> samples = new TreeSet<>(); // a percentile may be configured twice
-    fields.forEach(
-        (name, value) -> {
-          Matcher part = DURATION.matcher(name);
-          if (part.matches()) {
-            String command = "{command=\"" + part.group(1) + '"';
-            samples.add(
-                switch (part.group(2)) {
-                  case "calls" -> "_count" + command + "} " + value;
-                  case "usec" -> "_sum" + command + "} " + shifted(value, 6);
-                  default ->
-                      command
-                          + (",quantile=\"" + shifted(part.group(3), 2) + "\"} ")
-                          + shifted(value, 6);
-                });
-          }
-        });
+    fields.forEach((name, value) -> {
+      Matcher part = DURATION.matcher(name);
+      if (part.matches()) {
+        String command = "{command=\"" + part.group(1) + '"';
+        samples.add(
+            switch (part.group(2)) {
+              case "calls" -> "_count" + command + "} " + value;
+              case "usec" -> "_sum" + command + "} " + shifted(value, 6);
+              default ->
+                  command
+                      + (",quantile=\"" + shifted(part.group(3), 2) + "\"} ")
+                      + shifted(value, 6);
+            });
+      }
+    });
     samples.forEach(sample -> text.append("miniredis_command_duration_seconds" + sample + '\n'));
   }
 

@@ -103,18 +103,17 @@ class MetricsEndpointTest {
     List<String> lines = metrics();
     assertThat(lines).anyMatch(line -> line.startsWith("process_cpu_seconds_total "));
     assertThat(lines.stream().filter(line -> line.startsWith("# TYPE ")))
-        .allSatisfy(
-            line -> {
-              String name = line.split(" ", -1)[2];
-              assertThat(name)
-                  .matches("[a-z0-9_]+")
-                  .doesNotMatch(".*_(count|sum|bucket)")
-                  .doesNotMatch(".*_(s|ms|us|ns|sec|b|kb|mb|gb|m|h|d)(_.*)?")
-                  .doesNotMatch(".*_((milli|micro|nano|kilo|mega)[a-z]+|minutes|hours|days)(_.*)?")
-                  .doesNotMatch(".*_(counter|gauge|summary|histogram)(_.*)?");
-              assertThat(name.endsWith("_total")).as(line).isEqualTo(line.endsWith(" counter"));
-              assertThat(lines).anyMatch(help -> help.startsWith("# HELP " + name + " "));
-            });
+        .allSatisfy(line -> {
+          String name = line.split(" ", -1)[2];
+          assertThat(name)
+              .matches("[a-z0-9_]+")
+              .doesNotMatch(".*_(count|sum|bucket)")
+              .doesNotMatch(".*_(s|ms|us|ns|sec|b|kb|mb|gb|m|h|d)(_.*)?")
+              .doesNotMatch(".*_((milli|micro|nano|kilo|mega)[a-z]+|minutes|hours|days)(_.*)?")
+              .doesNotMatch(".*_(counter|gauge|summary|histogram)(_.*)?");
+          assertThat(name.endsWith("_total")).as(line).isEqualTo(line.endsWith(" counter"));
+          assertThat(lines).anyMatch(help -> help.startsWith("# HELP " + name + " "));
+        });
   }
 
   @Test

@@ -49,12 +49,9 @@ public final class SearchExtension implements Extension {
   private static List<CommandDefinition> forReplayOnly(
       List<CommandDefinition> definitions, String need) {
     return definitions.stream()
-        .map(
-            d ->
-                new CommandDefinition(
-                    d.spec(),
-                    forReplayOnly(d.command(), need),
-                    forReplayOnly(d.subcommands(), need)))
+        .map(d ->
+            new CommandDefinition(
+                d.spec(), forReplayOnly(d.command(), need), forReplayOnly(d.subcommands(), need)))
         .toList();
   }
 

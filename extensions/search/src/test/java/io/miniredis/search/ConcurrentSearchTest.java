@@ -255,11 +255,10 @@ class ConcurrentSearchTest extends SearchTestBase {
     Map<Integer, Integer> rows = new HashMap<>();
     ROW.matcher(reply)
         .results()
-        .forEach(
-            row ->
-                assertThat(rows.put(Integer.valueOf(row.group(1)), Integer.valueOf(row.group(2))))
-                    .as("an earlier row of %s", row.group(1))
-                    .isNull());
+        .forEach(row ->
+            assertThat(rows.put(Integer.valueOf(row.group(1)), Integer.valueOf(row.group(2))))
+                .as("an earlier row of %s", row.group(1))
+                .isNull());
     for (int key = 0; key < KEYS; key++) {
       check(probe, key, rows.get(key), possibleNumbers(key, begin, end));
     }

@@ -40,11 +40,10 @@ public final class ApplicationServer {
    */
   public static Optional<ApplicationServer> ofCurrentTest(@Nullable Class<?> testClass) {
     return Optional.ofNullable(CurrentTest.get())
-        .filter(
-            test ->
-                testClass == null
-                    || Baselines.classesOf(test).stream()
-                        .anyMatch(c -> c.getRequiredTestClass() == testClass))
+        .filter(test ->
+            testClass == null
+                || Baselines.classesOf(test).stream()
+                    .anyMatch(c -> c.getRequiredTestClass() == testClass))
         .flatMap(AnnotationExtension::connect);
   }
 

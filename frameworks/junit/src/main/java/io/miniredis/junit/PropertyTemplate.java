@@ -60,21 +60,20 @@ record PropertyTemplate(String name, String value) {
     Map<String, Supplier<String>> values = placeholders(deployment);
     return PLACEHOLDER
         .matcher(value)
-        .replaceAll(
-            found -> {
-              Supplier<String> text = values.get(found.group(1));
-              if (text == null) {
-                throw new IllegalArgumentException(
-                    "the property "
-                        + name
-                        + " has the unknown placeholder "
-                        + found.group()
-                        + ". Use one of {"
-                        + String.join("}, {", values.keySet())
-                        + "}");
-              }
-              return Matcher.quoteReplacement(text.get());
-            });
+        .replaceAll(found -> {
+          Supplier<String> text = values.get(found.group(1));
+          if (text == null) {
+            throw new IllegalArgumentException(
+                "the property "
+                    + name
+                    + " has the unknown placeholder "
+                    + found.group()
+                    + ". Use one of {"
+                    + String.join("}, {", values.keySet())
+                    + "}");
+          }
+          return Matcher.quoteReplacement(text.get());
+        });
   }
 
   private static Map<String, Supplier<String>> placeholders(Deployment deployment) {

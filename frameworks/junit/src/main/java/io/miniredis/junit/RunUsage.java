@@ -56,15 +56,13 @@ final class RunUsage {
 
   private static void add(Deployment deployment, boolean isInjected) {
     ClientUsage usage = ((ClientUsage.Source) deployment.nodes().get(0)).clientUsage();
-    SERVERS.add(
-        fact ->
-            switch (Fact.valueOf(fact)) {
-              case HAD_CLIENT -> usage.hasHadClient();
-              case NEEDS_CLIENT -> usage.isRequired();
-              case ASSERTED_ABSENCE -> usage.isRequired() && usage.hasAssertedAbsence();
-              case EXECUTED_OR_INJECTED ->
-                  usage.isRequired() && (isInjected || usage.hasExecuted());
-            });
+    SERVERS.add(fact ->
+        switch (Fact.valueOf(fact)) {
+          case HAD_CLIENT -> usage.hasHadClient();
+          case NEEDS_CLIENT -> usage.isRequired();
+          case ASSERTED_ABSENCE -> usage.isRequired() && usage.hasAssertedAbsence();
+          case EXECUTED_OR_INJECTED -> usage.isRequired() && (isInjected || usage.hasExecuted());
+        });
   }
 
   /** Adds a deployment, perhaps again, whose address the application gets without the test. */

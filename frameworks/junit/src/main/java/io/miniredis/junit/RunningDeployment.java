@@ -133,14 +133,13 @@ final class RunningDeployment {
 
   /** Stops the deployment and restores the previous system properties. */
   void close() {
-    replacedProperties.forEach(
-        (name, value) -> {
-          if (value == null) {
-            System.clearProperty(name);
-          } else {
-            System.setProperty(name, value);
-          }
-        });
+    replacedProperties.forEach((name, value) -> {
+      if (value == null) {
+        System.clearProperty(name);
+      } else {
+        System.setProperty(name, value);
+      }
+    });
     try {
       deployment.close();
     } finally {

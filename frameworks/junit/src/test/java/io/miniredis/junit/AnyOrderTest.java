@@ -158,9 +158,8 @@ class AnyOrderTest {
                 .filter(method -> method.isAnnotationPresent(Test.class))
                 .map(method -> DiscoverySelectors.selectMethod(method.getDeclaringClass(), method)))
         .hasSize(TESTS)
-        .allSatisfy(
-            test ->
-                assertPassed(1, EngineTestKit.engine("junit-jupiter").selectors(test).execute()));
+        .allSatisfy(test ->
+            assertPassed(1, EngineTestKit.engine("junit-jupiter").selectors(test).execute()));
   }
 
   private static EngineExecutionResults run(

@@ -81,16 +81,15 @@ class FaultChecksTest {
   void theFailureShowsWhatTheClientSentInstead(Class<?> tests) {
     assertThat(TestLauncher.inTurn(tests).allEvents().failed().list())
         .singleElement()
-        .satisfies(
-            event ->
-                assertThat(
-                        event
-                            .getRequiredPayload(TestExecutionResult.class)
-                            .getThrowable()
-                            .orElseThrow())
-                    .hasMessageStartingWith("The fault on 'SETEX' never fired")
-                    .hasStackTraceContaining("missTheFault")
-                    .hasStackTraceContaining("SET k v EX 60 -> OK"));
+        .satisfies(event ->
+            assertThat(
+                    event
+                        .getRequiredPayload(TestExecutionResult.class)
+                        .getThrowable()
+                        .orElseThrow())
+                .hasMessageStartingWith("The fault on 'SETEX' never fired")
+                .hasStackTraceContaining("missTheFault")
+                .hasStackTraceContaining("SET k v EX 60 -> OK"));
   }
 
   @TestMethodOrder(MethodOrderer.MethodName.class)

@@ -87,13 +87,12 @@ public final class MiniRedisConfigurer implements ApplicationContextConfigurer {
    * the next one starts, and the last one with the JVM.
    */
   private static void stopUnusedServers() {
-    OWN_SERVERS.forEach(
-        (context, server) -> {
-          if (!context.isRunning()
-              && !context.getEnvironment().isRunning()
-              && OWN_SERVERS.remove(context, server)) {
-            server.close();
-          }
-        });
+    OWN_SERVERS.forEach((context, server) -> {
+      if (!context.isRunning()
+          && !context.getEnvironment().isRunning()
+          && OWN_SERVERS.remove(context, server)) {
+        server.close();
+      }
+    });
   }
 }

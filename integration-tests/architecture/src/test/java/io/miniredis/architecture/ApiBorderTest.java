@@ -78,9 +78,8 @@ class ApiBorderTest {
   void noTypeExtendsAnInternalOne() {
     assertThat(
             API.stream()
-                .flatMap(
-                    type ->
-                        Stream.concat(type.getSuperclass().stream(), type.getInterfaces().stream()))
+                .flatMap(type ->
+                    Stream.concat(type.getSuperclass().stream(), type.getInterfaces().stream()))
                 .flatMap(supertype -> supertype.getAllInvolvedRawTypes().stream()))
         .noneMatch(ApiBorderTest::isInternal);
   }

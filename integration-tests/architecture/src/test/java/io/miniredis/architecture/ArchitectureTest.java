@@ -93,9 +93,8 @@ class ArchitectureTest {
     assertThat(
             Repository.mainSources()
                 .map(ArchitectureTest::path)
-                .filter(
-                    file ->
-                        !file.matches(".*/(package-info.java|miniredis/(examples|benchmarks)/.*)"))
+                .filter(file ->
+                    !file.matches(".*/(package-info.java|miniredis/(examples|benchmarks)/.*)"))
                 .map(file -> file.replaceAll(".*/src/main/java/|[.]java$", "").replace('/', '.')))
         .isNotEmpty()
         .allMatch(ALL_MODULES::contain);
@@ -369,14 +368,13 @@ class ArchitectureTest {
             "membership", "slots health state gossip",
             "config", "state gossip",
             "slots", "config state gossip")
-        .forEach(
-            (name, others) ->
-                mayUseIn(
-                    cluster,
-                    name,
-                    Stream.concat(
-                            base.stream(), Stream.of(others.split(" ")).filter(it -> !it.isEmpty()))
-                        .toArray(String[]::new)));
+        .forEach((name, others) ->
+            mayUseIn(
+                cluster,
+                name,
+                Stream.concat(
+                        base.stream(), Stream.of(others.split(" ")).filter(it -> !it.isEmpty()))
+                    .toArray(String[]::new)));
   }
 
   @Test

@@ -32,11 +32,10 @@ final class ConfigurationDoc {
     Repository.mainSources()
         .filter(source -> source.toString().endsWith("Settings.java"))
         .flatMap(source -> ROW.matcher(Repository.read(source)).results())
-        .forEach(
-            row -> {
-              String text = row.group(1).replaceAll("\n +\\* ", " ");
-              descriptions.put(row.group(2), text);
-            });
+        .forEach(row -> {
+          String text = row.group(1).replaceAll("\n +\\* ", " ");
+          descriptions.put(row.group(2), text);
+        });
     return descriptions;
   }
 

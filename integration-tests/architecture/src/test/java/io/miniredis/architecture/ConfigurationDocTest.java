@@ -25,11 +25,8 @@ class ConfigurationDocTest {
   @Test
   void everySettingHasAShortDescription() {
     assertThat(Settings.all())
-        .allSatisfy(
-            setting ->
-                assertThat(ConfigurationDoc.description(setting))
-                    .isNotBlank()
-                    .hasSizeLessThan(100));
+        .allSatisfy(setting ->
+            assertThat(ConfigurationDoc.description(setting)).isNotBlank().hasSizeLessThan(100));
   }
 
   @Test
@@ -50,9 +47,8 @@ class ConfigurationDocTest {
             .collect(Collectors.toSet());
     assertThat(Settings.all())
         .filteredOn(Setting::effective)
-        .filteredOn(
-            setting ->
-                !constants.contains(setting.name().toUpperCase(Locale.ROOT).replace('-', '_')))
+        .filteredOn(setting ->
+            !constants.contains(setting.name().toUpperCase(Locale.ROOT).replace('-', '_')))
         .isEmpty();
   }
 

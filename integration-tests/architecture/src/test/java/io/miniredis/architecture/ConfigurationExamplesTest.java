@@ -34,13 +34,12 @@ class ConfigurationExamplesTest {
       List<Named<String>> blocks =
           Stream.concat(Stream.of(Repository.ROOT.resolve("README.md")), docs)
               .filter(page -> page.toString().endsWith(".md"))
-              .flatMap(
-                  page ->
-                      BLOCK
-                          .matcher(Repository.read(page))
-                          .results()
-                          .filter(block -> isConfiguration(block.group(1), block.group(2)))
-                          .map(block -> Named.of(page.toString(), block.group(2))))
+              .flatMap(page ->
+                  BLOCK
+                      .matcher(Repository.read(page))
+                      .results()
+                      .filter(block -> isConfiguration(block.group(1), block.group(2)))
+                      .map(block -> Named.of(page.toString(), block.group(2))))
               .toList();
       assertThat(blocks).hasSizeGreaterThanOrEqualTo(5);
       return blocks;

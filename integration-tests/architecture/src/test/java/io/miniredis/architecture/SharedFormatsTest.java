@@ -102,24 +102,22 @@ class SharedFormatsTest {
       boolean isCodec = CODECS.contains(name.substring(name.lastIndexOf('.') + 1));
       Stream.<JavaCodeUnitAccess<?>>concat(
               type.getMethodCallsFromSelf().stream(), type.getMethodReferencesFromSelf().stream())
-          .filter(
-              call ->
-                  isCodec
-                      ? isOwnOrBuffer(call)
-                      : ENCODERS.contains(call.getTargetOwner().getSimpleName()))
+          .filter(call ->
+              isCodec
+                  ? isOwnOrBuffer(call)
+                  : ENCODERS.contains(call.getTargetOwner().getSimpleName()))
           .forEach(call -> calls.computeIfAbsent(name, any -> new ArrayList<>()).add(call));
     }
     assertThat(calls)
         .containsKeys("server.cluster.topology.GroupState", "cluster.raft.MemberStatus");
-    calls.forEach(
-        (name, its) -> {
-          its.sort(
-              Comparator.<JavaCodeUnitAccess<?>>comparingInt(JavaCodeUnitAccess::getLineNumber)
-                  .thenComparing(JavaCodeUnitAccess::getName));
-          present.put(
-              "writer " + name,
-              hash(its.stream().map(JavaCodeUnitAccess::getName).collect(joining(" "))));
-        });
+    calls.forEach((name, its) -> {
+      its.sort(
+          Comparator.<JavaCodeUnitAccess<?>>comparingInt(JavaCodeUnitAccess::getLineNumber)
+              .thenComparing(JavaCodeUnitAccess::getName));
+      present.put(
+          "writer " + name,
+          hash(its.stream().map(JavaCodeUnitAccess::getName).collect(joining(" "))));
+    });
   }
 
   /** Leaves out the calls that depend on the compiler. */

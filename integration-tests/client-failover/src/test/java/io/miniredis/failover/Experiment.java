@@ -250,10 +250,9 @@ final class Experiment {
 
       long failure = fail();
       enter("after", node);
-      feedUntil(
-          () ->
-              probes.values().stream()
-                  .allMatch(probe -> probe.hasResumed() || !(thorough || probe.promised)));
+      feedUntil(() ->
+          probes.values().stream()
+              .allMatch(probe -> probe.hasResumed() || !(thorough || probe.promised)));
       if (blockedThroughA != null) {
         Await.until(
             "the leader has dropped the blocked client of a",
@@ -271,11 +270,10 @@ final class Experiment {
     machines.stopBalancingToA(); // in turn, one of a client's three connections would always fail
     for (Map.Entry<Probe, Callable<Client>> each : javaClients.entrySet()) {
       if (each.getKey().promised) {
-        retry(
-            () -> {
-              each.getValue().call().push("started:" + each.getKey().name, "late");
-              return null;
-            });
+        retry(() -> {
+          each.getValue().call().push("started:" + each.getKey().name, "late");
+          return null;
+        });
       }
     }
   }

@@ -30,14 +30,13 @@ class ExitStatusTest {
   /** Runs an endless script; returns when the script is running. */
   private static CompletableFuture<Void> spin(MiniRedisProcess server, String script) {
     CompletableFuture<Void> end =
-        CompletableFuture.runAsync(
-            () -> {
-              try (Jedis jedis = connect(server)) {
-                jedis.eval(script);
-              } catch (JedisException e) {
-                // the server closes the connection
-              }
-            });
+        CompletableFuture.runAsync(() -> {
+          try (Jedis jedis = connect(server)) {
+            jedis.eval(script);
+          } catch (JedisException e) {
+            // the server closes the connection
+          }
+        });
     try (Jedis jedis = connect(server)) {
       Await.patiently(
           "the temporary file exists",

@@ -24,9 +24,8 @@ public final class ReplicationGroupProcesses implements AutoCloseable {
   }
 
   private final List<Node> nodes =
-      Stream.generate(
-              () ->
-                  new Node(FreePorts.next(), FreePorts.next(), FreePorts.next(), FreePorts.next()))
+      Stream.generate(() ->
+              new Node(FreePorts.next(), FreePorts.next(), FreePorts.next(), FreePorts.next()))
           .limit(3)
           .toList();
   private final List<MiniRedisProcess> processes = new ArrayList<>();

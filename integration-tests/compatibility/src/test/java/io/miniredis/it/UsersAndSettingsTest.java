@@ -360,11 +360,9 @@ class UsersAndSettingsTest {
         .hasSize(ConcurrentChanges.COUNT)
         .containsOnly("+OK");
 
-    members.forEach(
-        member ->
-            member.await(
-                "ACL GETUSER app",
-                reply -> reply.split("~k").length == ConcurrentChanges.COUNT + 1));
+    members.forEach(member ->
+        member.await(
+            "ACL GETUSER app", reply -> reply.split("~k").length == ConcurrentChanges.COUNT + 1));
   }
 
   @Test
@@ -438,11 +436,8 @@ class UsersAndSettingsTest {
         "a member leads",
         () ->
             members.stream()
-                .anyMatch(
-                    member ->
-                        (found[0] = member)
-                            .send("AUTH admin admin", "ROLE")
-                            .startsWith("[master")));
+                .anyMatch(member ->
+                    (found[0] = member).send("AUTH admin admin", "ROLE").startsWith("[master")));
     return found[0];
   }
 

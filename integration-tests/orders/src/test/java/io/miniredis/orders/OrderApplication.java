@@ -61,15 +61,14 @@ class OrderApplication {
   private static void place(ApplicationContext context, int id) {
     context
         .getBean(TransactionTemplate.class)
-        .executeWithoutResult(
-            transaction -> {
-              context.getBean(OrderService.class).place(id);
-              if (isRolledBack(id)) {
-                transaction.setRollbackOnly();
-              } else if (id == INTERRUPTED) {
-                haltAfterCommit();
-              }
-            });
+        .executeWithoutResult(transaction -> {
+          context.getBean(OrderService.class).place(id);
+          if (isRolledBack(id)) {
+            transaction.setRollbackOnly();
+          } else if (id == INTERRUPTED) {
+            haltAfterCommit();
+          }
+        });
   }
 
   /** Nothing is sent before this callback has returned. */

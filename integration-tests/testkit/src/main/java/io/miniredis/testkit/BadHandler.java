@@ -144,9 +144,8 @@ public enum BadHandler {
     CompletableFuture.allOf(
             Stream.of(values())
                 .filter(each -> each != GOOD)
-                .map(
-                    each ->
-                        CompletableFuture.runAsync(() -> each.check(program, serverPort), threads))
+                .map(each ->
+                    CompletableFuture.runAsync(() -> each.check(program, serverPort), threads))
                 .toArray(CompletableFuture<?>[]::new))
         .join();
   }

@@ -15,11 +15,10 @@ public final class BusyCommonPool implements AutoCloseable {
     CountDownLatch occupied = new CountDownLatch(threads);
     for (int i = 0; i < threads; i++) {
       ForkJoinPool.commonPool()
-          .execute(
-              () -> {
-                occupied.countDown();
-                Await.latch(closed);
-              });
+          .execute(() -> {
+            occupied.countDown();
+            Await.latch(closed);
+          });
     }
     Await.latch(occupied);
   }

@@ -169,13 +169,12 @@ public final class SimulatedDisk {
 
   /** Renames a file, if it exists, and replaces the target. */
   public synchronized void rename(Path from, Path to) {
-    change(
-        entries -> {
-          Inode inode = entries.remove(from);
-          if (inode != null) {
-            entries.put(to, inode);
-          }
-        });
+    change(entries -> {
+      Inode inode = entries.remove(from);
+      if (inode != null) {
+        entries.put(to, inode);
+      }
+    });
   }
 
   /** Deletes a file, if it exists. */
@@ -212,10 +211,8 @@ public final class SimulatedDisk {
       }
     }
     SimulatedDisk image = new SimulatedDisk(writeBack);
-    entries.forEach(
-        (file, inode) ->
-            image.add(
-                file, inOrder ? inode.survivingPrefix(random) : inode.survivingSectors(random)));
+    entries.forEach((file, inode) ->
+        image.add(file, inOrder ? inode.survivingPrefix(random) : inode.survivingSectors(random)));
     return image;
   }
 

@@ -55,13 +55,11 @@ public final class AclLogEntries {
       String client,
       long now,
       long max) {
-    state.updateAndGet(
-        s ->
-            with(
-                s,
-                new Entry(
-                    s.nextId, 1, reason, context, cut(object), cut(user), cut(client), now, now),
-                max));
+    state.updateAndGet(s ->
+        with(
+            s,
+            new Entry(s.nextId, 1, reason, context, cut(object), cut(user), cut(client), now, now),
+            max));
   }
 
   /** A denied key may have megabytes, and the log is outside the limits of memory. */

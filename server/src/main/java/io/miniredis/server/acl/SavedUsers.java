@@ -58,9 +58,8 @@ final class SavedUsers implements StoredUsers {
   /** Quotes are ordinary characters in an ACL file, but not in a configuration file. */
   private static String configLine(User user) {
     return Stream.of(SurrogateEscape.decode(user.toLine().getBytes(ISO_8859_1)).split(" "))
-        .map(
-            word ->
-                word.contains("'") || word.contains("\"") ? ArgumentSplitter.quoted(word) : word)
+        .map(word ->
+            word.contains("'") || word.contains("\"") ? ArgumentSplitter.quoted(word) : word)
         .collect(Collectors.joining(" "));
   }
 

@@ -99,9 +99,8 @@ public final class User {
   public boolean mayWriteSomeKey(int command) {
     return userPermissions().selectors().stream()
         .filter(selector -> selector.allows(command, new Slice()))
-        .anyMatch(
-            selector ->
-                selector.allKeys() || selector.keys().stream().anyMatch(KeyPermission::write));
+        .anyMatch(selector ->
+            selector.allKeys() || selector.keys().stream().anyMatch(KeyPermission::write));
   }
 
   /** Whether a selector for one of the commands {@code readers} allows reading every key. */

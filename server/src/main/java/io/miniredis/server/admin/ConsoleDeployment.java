@@ -125,10 +125,9 @@ public record ConsoleDeployment(
     return node == null
         ? null
         : node.topology().nodes().stream()
-            .filter(
-                each ->
-                    each.endpoint().equals(endpoint)
-                        || node.endpoints().endpoint(each).equals(endpoint))
+            .filter(each ->
+                each.endpoint().equals(endpoint)
+                    || node.endpoints().endpoint(each).equals(endpoint))
             .map(NodeAddress::endpoint)
             .findFirst()
             .orElse(null);

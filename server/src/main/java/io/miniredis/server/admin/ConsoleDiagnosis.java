@@ -197,12 +197,11 @@ final class ConsoleDiagnosis {
     if (node != null) {
       node.alarms()
           .active()
-          .forEach(
-              (alarm, reason) ->
-                  warning(
-                      alarm == Alarm.DISK_STALLED || alarm == Alarm.DISK_FULL ? "disk" : "alarm",
-                      "A member has the alarm " + alarm,
-                      Character.toUpperCase(reason.charAt(0)) + reason.substring(1) + "."));
+          .forEach((alarm, reason) ->
+              warning(
+                  alarm == Alarm.DISK_STALLED || alarm == Alarm.DISK_FULL ? "disk" : "alarm",
+                  "A member has the alarm " + alarm,
+                  Character.toUpperCase(reason.charAt(0)) + reason.substring(1) + "."));
     }
   }
 

@@ -41,10 +41,9 @@ public record ConsoleEngine(
     ConsoleProvider.Running console =
         ServiceLoader.load(ConsoleProvider.class, ConsoleProvider.class.getClassLoader())
             .findFirst()
-            .orElseThrow(
-                () ->
-                    new ConfigException(
-                        "console-port needs io.miniredis:mini-redis-console on the class path"))
+            .orElseThrow(() ->
+                new ConfigException(
+                    "console-port needs io.miniredis:mini-redis-console on the class path"))
             .start(
                 this,
                 engine.config().get(Settings.CONSOLE_BIND),

@@ -83,13 +83,12 @@ final class ConsoleTunnel implements ConsoleConnection {
       ended = true;
     }
     var unused =
-        previous.whenComplete(
-            (response, failure) -> {
-              if (failure != null) {
-                ended = true;
-              }
-              done.complete(true);
-            });
+        previous.whenComplete((response, failure) -> {
+          if (failure != null) {
+            ended = true;
+          }
+          done.complete(true);
+        });
   }
 
   @Override

@@ -111,11 +111,10 @@ final class ConsoleTunnels {
   }
 
   private void closeAbandoned() {
-    open.forEach(
-        (id, end) -> {
-          if (ticker.nanos() - end.usedNanos > ABANDONED_NANOS) {
-            close(id);
-          }
-        });
+    open.forEach((id, end) -> {
+      if (ticker.nanos() - end.usedNanos > ABANDONED_NANOS) {
+        close(id);
+      }
+    });
   }
 }

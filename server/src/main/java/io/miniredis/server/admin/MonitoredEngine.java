@@ -40,10 +40,9 @@ public record MonitoredEngine(
     String bind = address.equals("0.0.0.0") || address.equals("::") ? "*" : address;
     return ServiceLoader.load(EndpointProvider.class, EndpointProvider.class.getClassLoader())
         .findFirst()
-        .orElseThrow(
-            () ->
-                new ConfigException(
-                    "metrics-port needs io.miniredis:mini-redis-monitoring on the class path"))
+        .orElseThrow(() ->
+            new ConfigException(
+                "metrics-port needs io.miniredis:mini-redis-monitoring on the class path"))
         .start(
             this,
             network.httpPorts(false),

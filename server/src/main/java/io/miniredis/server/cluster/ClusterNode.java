@@ -455,11 +455,10 @@ public final class ClusterNode {
   public CompletableFuture<Void> sync() {
     return member
         .sync()
-        .thenCompose(
-            done ->
-                hasLeader()
-                    ? Futures.withoutResult(parts.group.readIndex.whenCurrent())
-                    : Futures.done())
+        .thenCompose(done ->
+            hasLeader()
+                ? Futures.withoutResult(parts.group.readIndex.whenCurrent())
+                : Futures.done())
         .thenCompose(current -> parts.shared.maintenance.catchUp());
   }
 
@@ -487,19 +486,17 @@ public final class ClusterNode {
    * closed its client connections, unless an election is still running.
    */
   public void refresh() {
-    loop.await(
-        () ->
-            parts
-                .peers
-                .heartbeats
-                .refresh()
-                .thenCompose(done -> parts.shared.maintenance.catchUp())
-                .thenRun(this::reportLeader)
-                .thenCompose(
-                    done ->
-                        parts.group.formerLeader.hasClients()
-                            ? loop.exclusively(this::updateClients)
-                            : Futures.done()));
+    loop.await(() ->
+        parts
+            .peers
+            .heartbeats
+            .refresh()
+            .thenCompose(done -> parts.shared.maintenance.catchUp())
+            .thenRun(this::reportLeader)
+            .thenCompose(done ->
+                parts.group.formerLeader.hasClients()
+                    ? loop.exclusively(this::updateClients)
+                    : Futures.done()));
   }
 
   /**

@@ -107,11 +107,10 @@ record MemberRole(
     Collection<NodeAddress> followers =
         isPending ? heartbeats.memberReports().keySet() : heartbeats.connectedReplicas();
     return followers.stream()
-        .map(
-            each -> {
-              Announcement replica = announced(each);
-              return new Replica(replica.host(), replica.port(), heartbeats.link(each).offset());
-            })
+        .map(each -> {
+          Announcement replica = announced(each);
+          return new Replica(replica.host(), replica.port(), heartbeats.link(each).offset());
+        })
         .toList();
   }
 

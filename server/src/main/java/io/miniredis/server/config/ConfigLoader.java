@@ -39,31 +39,29 @@ final class ConfigLoader {
   /** The secrets whose last directive is a {@code _FILE} variable, with that directive. */
   Map<Setting<?>, ConfigDirective> secretsFromFiles() {
     Map<Setting<?>, ConfigDirective> secrets = new LinkedHashMap<>();
-    given.forEach(
-        (setting, directive) -> {
-          if (EnvironmentSettings.isSecretFromFile(setting, directive)) {
-            secrets.put(setting, directive);
-          }
-        });
+    given.forEach((setting, directive) -> {
+      if (EnvironmentSettings.isSecretFromFile(setting, directive)) {
+        secrets.put(setting, directive);
+      }
+    });
     return secrets;
   }
 
   /** One warning for each setting without effect, and for each password that looks mistyped. */
   List<String> warnings() {
     List<String> lines = new ArrayList<>(warnings);
-    given.forEach(
-        (setting, directive) -> {
-          if (values.withoutEffect(setting)) {
-            lines.add(warning(directive, setting.warning()));
-          }
-          if (isPassword(setting)) {
-            boolean isFromFile = EnvironmentSettings.isSecretFromFile(setting, directive);
-            String problem = SecretText.warningAbout(values.text(setting), isFromFile);
-            if (problem != null) {
-              lines.add(warning(directive, problem));
-            }
-          }
-        });
+    given.forEach((setting, directive) -> {
+      if (values.withoutEffect(setting)) {
+        lines.add(warning(directive, setting.warning()));
+      }
+      if (isPassword(setting)) {
+        boolean isFromFile = EnvironmentSettings.isSecretFromFile(setting, directive);
+        String problem = SecretText.warningAbout(values.text(setting), isFromFile);
+        if (problem != null) {
+          lines.add(warning(directive, problem));
+        }
+      }
+    });
     return lines;
   }
 
@@ -76,14 +74,13 @@ final class ConfigLoader {
 
   /** Checks the final values, since a later directive may replace an unsupported one. */
   void requireSupported() {
-    given.forEach(
-        (setting, directive) -> {
-          try {
-            values.requireSupported(setting);
-          } catch (ConfigException e) {
-            throw directive.errorWithText(String.valueOf(e.getMessage()));
-          }
-        });
+    given.forEach((setting, directive) -> {
+      try {
+        values.requireSupported(setting);
+      } catch (ConfigException e) {
+        throw directive.errorWithText(String.valueOf(e.getMessage()));
+      }
+    });
   }
 
   void apply(ConfigDirective directive) {

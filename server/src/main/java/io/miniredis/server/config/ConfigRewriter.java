@@ -66,17 +66,16 @@ final class ConfigRewriter {
       Map<Setting<?>, Boolean> linesNeeded,
       boolean withDefaults,
       boolean isMember) {
-    secretsFromFiles.forEach(
-        (setting, directive) -> {
-          if (!directive.args().equals(List.of(now.text(setting)))) {
-            LoggerFactory.getLogger(ConfigRewriter.class)
-                .warn(
-                    "CONFIG REWRITE does not save the new {}: the next start reads it from the"
-                        + " file that {} names. Make sure that this file has the new value",
-                    setting,
-                    directive.where());
-          }
-        });
+    secretsFromFiles.forEach((setting, directive) -> {
+      if (!directive.args().equals(List.of(now.text(setting)))) {
+        LoggerFactory.getLogger(ConfigRewriter.class)
+            .warn(
+                "CONFIG REWRITE does not save the new {}: the next start reads it from the"
+                    + " file that {} names. Make sure that this file has the new value",
+                setting,
+                directive.where());
+      }
+    });
     Set<Setting<?>> untouched = new HashSet<>(secretsFromFiles.keySet());
     if (isMember) {
       Settings.all().stream().filter(Settings::isReplicated).forEach(untouched::add);

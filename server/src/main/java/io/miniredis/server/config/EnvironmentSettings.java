@@ -60,16 +60,15 @@ public final class EnvironmentSettings {
   private static List<ConfigDirective> directives(Map<String, String> environment, String prefix) {
     List<ConfigDirective> directives = new ArrayList<>();
     new TreeMap<>(environment)
-        .forEach(
-            (variable, value) -> {
-              boolean isDefault = variable.startsWith(DEFAULT);
-              if (variable.startsWith(prefix) && isDefault == prefix.equals(DEFAULT)) {
-                String name = variable.substring(prefix.length());
-                if (!isOther(name, value) && !isMissingSecret(name, value)) {
-                  directives.add(directive(variable, name, value));
-                }
-              }
-            });
+        .forEach((variable, value) -> {
+          boolean isDefault = variable.startsWith(DEFAULT);
+          if (variable.startsWith(prefix) && isDefault == prefix.equals(DEFAULT)) {
+            String name = variable.substring(prefix.length());
+            if (!isOther(name, value) && !isMissingSecret(name, value)) {
+              directives.add(directive(variable, name, value));
+            }
+          }
+        });
     return directives;
   }
 

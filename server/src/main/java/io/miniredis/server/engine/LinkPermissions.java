@@ -130,11 +130,10 @@ public final class LinkPermissions {
   public void requireLinks(int arg, @Nullable Value value) {
     if (value != null && !isUnlimited()) {
       Slice key = Slice.of(keys.args.arg(arg).toBytes());
-      value.forEachLink(
-          (linked, reads) -> {
-            require(linked, reads, true);
-            require(key, true, true);
-          });
+      value.forEachLink((linked, reads) -> {
+        require(linked, reads, true);
+        require(key, true, true);
+      });
     }
   }
 

@@ -36,12 +36,11 @@ final class AcceptBackpressure extends ChannelInboundHandlerAdapter {
     try {
       listener
           .eventLoop()
-          .execute(
-              () -> {
-                if (listener.isOpen()) {
-                  listener.config().setAutoRead(true);
-                }
-              });
+          .execute(() -> {
+            if (listener.isOpen()) {
+              listener.config().setAutoRead(true);
+            }
+          });
     } catch (RejectedExecutionException e) {
       // the server is shutting down
     }

@@ -942,14 +942,13 @@ final class Connection extends ChannelInboundHandlerAdapter implements ClientCon
     if (isIdleHere() || hasUnreadReplies()) { // with them it does not move to another loop
       loop().killed(this);
     }
-    executeIfOpen(
-        () -> {
-          if (unflushed) { // the reply of a script that has run in this turn
-            durableReplies.flush();
-          }
-          close(Closing.NOW);
-          loop().closeKilled();
-        });
+    executeIfOpen(() -> {
+      if (unflushed) { // the reply of a script that has run in this turn
+        durableReplies.flush();
+      }
+      close(Closing.NOW);
+      loop().closeKilled();
+    });
   }
 
   boolean isRunningHere() {
@@ -996,12 +995,11 @@ final class Connection extends ChannelInboundHandlerAdapter implements ClientCon
 
   @Override
   public void resume() {
-    execute(
-        () -> {
-          markActive();
-          session.released();
-          resumeExecution();
-        });
+    execute(() -> {
+      markActive();
+      session.released();
+      resumeExecution();
+    });
   }
 
   @Override

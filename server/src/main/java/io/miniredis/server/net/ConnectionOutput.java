@@ -345,11 +345,10 @@ final class ConnectionOutput {
     PacedWrites.Reply message = handler.messageOf(reply);
     ChannelPromise promise = channel.newPromise();
     Runnable ended = reply.ended(); // the reply itself would keep the chunks that are sent
-    promise.addListener(
-        sent -> {
-          message.drop();
-          ended.run();
-        });
+    promise.addListener(sent -> {
+      message.drop();
+      ended.run();
+    });
     reply.counted().run();
     unflushed = true;
     if (channel.isActive()) {

@@ -68,17 +68,16 @@ final class ConsoleChannel extends AbstractChannel {
   private final class Peer implements ConsoleConnection {
     @Override
     public void send(byte[] bytes) {
-      onLoop(
-          () -> {
-            if (!open || unreadBytes + bytes.length > MAX_UNREAD_BYTES) {
-              close();
-              return;
-            }
-            unreadBytes += bytes.length;
-            requestMemory.add(REQUEST_OVERHEAD + HeapSize.ofBytes(bytes.length));
-            requests.add(Unpooled.wrappedBuffer(bytes));
-            deliver();
-          });
+      onLoop(() -> {
+        if (!open || unreadBytes + bytes.length > MAX_UNREAD_BYTES) {
+          close();
+          return;
+        }
+        unreadBytes += bytes.length;
+        requestMemory.add(REQUEST_OVERHEAD + HeapSize.ofBytes(bytes.length));
+        requests.add(Unpooled.wrappedBuffer(bytes));
+        deliver();
+      });
     }
 
     @Override

@@ -167,11 +167,10 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     if (!inputEnded) {
       channel.config().setAutoRead(true);
     }
-    lastWrite.addListener(
-        written -> {
-          SslHandler tls = channel.pipeline().get(SslHandler.class);
-          (tls == null ? lastWrite : tls.closeOutbound()).addListener(closed -> endOutput());
-        });
+    lastWrite.addListener(written -> {
+      SslHandler tls = channel.pipeline().get(SslHandler.class);
+      (tls == null ? lastWrite : tls.closeOutbound()).addListener(closed -> endOutput());
+    });
   }
 
   private void endOutput() {
@@ -340,14 +339,11 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     public void send(int status, byte[] content) {
       setHeader("Content-Length", Integer.toString(content.length));
       ByteBuf start = responseHead(status);
-      execute(
-          () -> {
-            writeHead(start);
-            channel.writeAndFlush(
-                head.method.equals("HEAD")
-                    ? Unpooled.EMPTY_BUFFER
-                    : Unpooled.wrappedBuffer(content));
-          });
+      execute(() -> {
+        writeHead(start);
+        channel.writeAndFlush(
+            head.method.equals("HEAD") ? Unpooled.EMPTY_BUFFER : Unpooled.wrappedBuffer(content));
+      });
     }
 
     @Override
@@ -357,11 +353,10 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         setHeader("Transfer-Encoding", "chunked");
       }
       ByteBuf start = responseHead(200);
-      execute(
-          () -> {
-            writeHead(start);
-            channel.flush();
-          });
+      execute(() -> {
+        writeHead(start);
+        channel.flush();
+      });
       return new OutputStream() {
         @Override
         public void write(int b) throws IOException {
@@ -417,11 +412,10 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
       if (floods || responseHeaders.containsKey("Connection")) {
         endAfter(sent);
       } else {
-        sent.addListener(
-            written -> {
-              request = null;
-              advance();
-            });
+        sent.addListener(written -> {
+          request = null;
+          advance();
+        });
       }
     }
   }

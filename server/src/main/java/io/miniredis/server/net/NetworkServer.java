@@ -88,9 +88,8 @@ public final class NetworkServer implements AutoCloseable {
             engine.config(), engine.dispatchers().size(), ProcessStats::maxOpenFiles);
     engine
         .preAuthBudget()
-        .limitConnections(
-            () ->
-                files.unauthenticatedBeside(engine.sessionRegistry().slots() + withoutSlot.get()));
+        .limitConnections(() ->
+            files.unauthenticatedBeside(engine.sessionRegistry().slots() + withoutSlot.get()));
     NettyWarmup.await();
     this.transport = NettyTransport.of(wanted);
     loops = new EventLoops(engine.dispatchers(), engine.pubsub(), transport);

@@ -47,16 +47,15 @@ final class SourceWriter extends ChannelInboundHandlerAdapter {
 
   /** Begins to send, after the replies of the running commands. */
   void start() {
-    execute(
-        () -> {
-          if (channel.isActive()) {
-            channel.pipeline().addLast(this);
-            channel.closeFuture().addListener(closed -> source.ended());
-            send();
-          } else {
-            source.ended();
-          }
-        });
+    execute(() -> {
+      if (channel.isActive()) {
+        channel.pipeline().addLast(this);
+        channel.closeFuture().addListener(closed -> source.ended());
+        send();
+      } else {
+        source.ended();
+      }
+    });
   }
 
   /** Reports that the source has more bytes. Any thread may call this, and often. */

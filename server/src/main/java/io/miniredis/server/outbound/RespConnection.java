@@ -213,12 +213,11 @@ public final class RespConnection implements AutoCloseable {
       CompletableFuture<Boolean> written = new CompletableFuture<>();
       Timeouts.completeOnTimeout(
               written, false, Math.max(MIN_SEND_MILLIS, timeoutMillis), TimeUnit.MILLISECONDS)
-          .thenAccept(
-              inTime -> {
-                if (!inTime) {
-                  RespConnection.this.close();
-                }
-              });
+          .thenAccept(inTime -> {
+            if (!inTime) {
+              RespConnection.this.close();
+            }
+          });
       try {
         socket.write(bytes, offset, length);
       } catch (IOException e) {

@@ -197,14 +197,13 @@ public final class BackupScheduler {
       engine
           .scheduler()
           .background("mini-redis-backup")
-          .execute(
-              () -> {
-                try {
-                  work.run();
-                } finally {
-                  own.complete(true);
-                }
-              });
+          .execute(() -> {
+            try {
+              work.run();
+            } finally {
+              own.complete(true);
+            }
+          });
     } catch (OutOfMemoryError e) { // no more threads
       failed(e);
       own.complete(true);

@@ -180,14 +180,13 @@ public final class Backups {
     long ttl = TimeUnit.SECONDS.toMillis(engine.config().integer(Settings.BACKUP_SEALED_TTL));
     if (ttl > 0 && engine.clock().millis() - current.status().sealed() >= ttl) {
       expired = current;
-      inBackground(
-          () -> {
-            try {
-              cleanUp();
-            } catch (IOException | CommandError e) {
-              LOG.warn("The expired backup cannot be deleted: {}", FileErrors.describe(e));
-            }
-          });
+      inBackground(() -> {
+        try {
+          cleanUp();
+        } catch (IOException | CommandError e) {
+          LOG.warn("The expired backup cannot be deleted: {}", FileErrors.describe(e));
+        }
+      });
     }
   }
 

@@ -132,14 +132,13 @@ final class DataFileLocks {
   private void releaseAllBut(@Nullable Path one, @Nullable Path other) {
     locks
         .entrySet()
-        .removeIf(
-            held -> {
-              boolean goes = !held.getKey().equals(one) && !held.getKey().equals(other);
-              if (goes) {
-                release(held.getValue());
-              }
-              return goes;
-            });
+        .removeIf(held -> {
+          boolean goes = !held.getKey().equals(one) && !held.getKey().equals(other);
+          if (goes) {
+            release(held.getValue());
+          }
+          return goes;
+        });
   }
 
   private static void release(Closeable lock) {

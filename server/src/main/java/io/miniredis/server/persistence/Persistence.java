@@ -135,12 +135,11 @@ public final class Persistence {
    */
   public void startTemporary(boolean hasSavePoints) {
     Config config = engine.config();
-    useTemporaryDirectory(
-        () -> {
-          openAppendOnlyFile();
-          beginWriting();
-          lifecycle.runWithoutLoading();
-        });
+    useTemporaryDirectory(() -> {
+      openAppendOnlyFile();
+      beginWriting();
+      lifecycle.runWithoutLoading();
+    });
     if (!hasSavePoints) {
       config.put(Settings.SAVE, List.of());
     }

@@ -166,12 +166,11 @@ final class PersistenceJobs {
       if (reserve(kind)) {
         Work work = current.get();
         var unused =
-            abort.thenRun(
-                () -> {
-                  if (!work.done.isDone()) {
-                    work.cancel();
-                  }
-                });
+            abort.thenRun(() -> {
+              if (!work.done.isDone()) {
+                work.cancel();
+              }
+            });
         return true;
       }
       CompletableFuture.anyOf(current.get().done, abort).join();

@@ -89,13 +89,12 @@ final class PersistenceLifecycle {
   }
 
   private void fail(State failure) {
-    state.updateAndGet(
-        now ->
-            switch (now) {
-              case IDLE, RUNNING, FINAL_SAVE, DRAINING, ABANDONED -> failure;
-              case ENDING -> State.ENDED;
-              case LOADING, STUCK, ENDED -> now;
-            });
+    state.updateAndGet(now ->
+        switch (now) {
+          case IDLE, RUNNING, FINAL_SAVE, DRAINING, ABANDONED -> failure;
+          case ENDING -> State.ENDED;
+          case LOADING, STUCK, ENDED -> now;
+        });
   }
 
   /** Returns the previous state. */

@@ -66,13 +66,12 @@ record StrayFile(Path path, Kind kind, String problem, @Nullable String lock, Li
   /** The manifest and the parts that an append-only file has in a directory, by their names. */
   static List<Path> filesOf(Path place, String name, List<String> names) {
     return names.stream()
-        .filter(
-            each -> {
-              Matcher part = PART.matcher(each);
-              return each.equals(name)
-                  || each.equals(name + MANIFEST)
-                  || (part.matches() && part.group(1).equals(name));
-            })
+        .filter(each -> {
+          Matcher part = PART.matcher(each);
+          return each.equals(name)
+              || each.equals(name + MANIFEST)
+              || (part.matches() && part.group(1).equals(name));
+        })
         .sorted()
         .map(place::resolve)
         .toList();

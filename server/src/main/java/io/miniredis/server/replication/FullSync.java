@@ -128,10 +128,8 @@ final class FullSync {
   private int moment() {
     engine
         .changeLog()
-        .betweenUnits(
-            () ->
-                in(ReplicaFeed.State.WAITS_FOR_SNAPSHOT)
-                    .forEach(feed -> feed.snapshotBegan(backlog)));
+        .betweenUnits(() ->
+            in(ReplicaFeed.State.WAITS_FOR_SNAPSHOT).forEach(feed -> feed.snapshotBegan(backlog)));
     return streamDatabase.getAsInt();
   }
 }

@@ -86,13 +86,12 @@ final class ReplicaData {
   /** Runs work with all shards locked, if a condition holds then. Returns whether it has run. */
   synchronized boolean runIf(BooleanSupplier condition, Runnable work) {
     AtomicBoolean holds = new AtomicBoolean();
-    replay.runAndServe(
-        () -> {
-          holds.set(condition.getAsBoolean());
-          if (holds.get()) {
-            work.run();
-          }
-        });
+    replay.runAndServe(() -> {
+      holds.set(condition.getAsBoolean());
+      if (holds.get()) {
+        work.run();
+      }
+    });
     return holds.get();
   }
 

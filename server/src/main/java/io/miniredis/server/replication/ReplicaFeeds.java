@@ -91,11 +91,10 @@ public final class ReplicaFeeds implements ChangeLog.Follower {
         changeLog.betweenUnits(
             () -> backlog.begin(ServerIdentity.randomId(engine.entropy()), backlog.offset()));
       }
-      changeLog.betweenUnits(
-          () -> {
-            writtenOffset = backlog.offset();
-            pingNanos = engine.ticker().nanos();
-          });
+      changeLog.betweenUnits(() -> {
+        writtenOffset = backlog.offset();
+        pingNanos = engine.ticker().nanos();
+      });
       follows = true;
       lastReplicaNanos = engine.ticker().nanos();
       engine.follow(this);
@@ -238,11 +237,10 @@ public final class ReplicaFeeds implements ChangeLog.Follower {
     if (!options.snapshotOnly && !engine.conditions().has(ServerConditions.REPLICA)) {
       follow();
     }
-    changeLog.betweenUnits(
-        () -> {
-          begin(feed, id, offset);
-          feeds.updateAndGet(all -> Stream.concat(all.stream(), Stream.of(feed)).toList());
-        });
+    changeLog.betweenUnits(() -> {
+      begin(feed, id, offset);
+      feeds.updateAndGet(all -> Stream.concat(all.stream(), Stream.of(feed)).toList());
+    });
     changed(feed);
   }
 
@@ -471,12 +469,11 @@ public final class ReplicaFeeds implements ChangeLog.Follower {
       return;
     }
     long now = engine.ticker().nanos();
-    changeLog.betweenUnits(
-        () -> {
-          dropLagging();
-          backlog.trim();
-          ping(now);
-        });
+    changeLog.betweenUnits(() -> {
+      dropLagging();
+      backlog.trim();
+      ping(now);
+    });
     watchConnections(now);
     countGoodReplicas();
     releaseWaiters();

@@ -74,14 +74,13 @@ public final class Replication implements ReplicationRole {
   public void start() {
     engine
         .shards()
-        .exclusively(
-            () -> {
-              started = true;
-              MasterLink current = link;
-              if (current != null) {
-                current.start();
-              }
-            });
+        .exclusively(() -> {
+          started = true;
+          MasterLink current = link;
+          if (current != null) {
+            current.start();
+          }
+        });
   }
 
   private void end() {

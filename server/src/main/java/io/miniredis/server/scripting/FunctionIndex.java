@@ -64,12 +64,11 @@ final class FunctionIndex {
     for (FunctionLibrary other : others) {
       other
           .byName()
-          .forEach(
-              (name, function) -> {
-                if (functions.containsKey(name) && !going.contains(name)) {
-                  throw CommandError.of("ERR Function " + function.name + " already exists");
-                }
-              });
+          .forEach((name, function) -> {
+            if (functions.containsKey(name) && !going.contains(name)) {
+              throw CommandError.of("ERR Function " + function.name + " already exists");
+            }
+          });
     }
   }
 

@@ -172,24 +172,23 @@ final class JsonEncoder {
   private void object(LuaTable t, int depth) {
     out.write('{');
     boolean[] first = {true};
-    t.forEach(
-        (key, value) -> {
-          if (!first[0]) {
-            out.write(',');
-          }
-          first[0] = false;
-          if (key instanceof Double d) {
-            out.write('"');
-            number(d);
-            out.write('"');
-          } else if (key instanceof LuaString s) {
-            string(s);
-          } else {
-            throw failure(key, "table key must be a number or string");
-          }
-          out.write(':');
-          write(value, depth);
-        });
+    t.forEach((key, value) -> {
+      if (!first[0]) {
+        out.write(',');
+      }
+      first[0] = false;
+      if (key instanceof Double d) {
+        out.write('"');
+        number(d);
+        out.write('"');
+      } else if (key instanceof LuaString s) {
+        string(s);
+      } else {
+        throw failure(key, "table key must be a number or string");
+      }
+      out.write(':');
+      write(value, depth);
+    });
     out.write('}');
   }
 }

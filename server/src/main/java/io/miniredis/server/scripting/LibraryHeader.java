@@ -72,12 +72,8 @@ record LibraryHeader(String name, int length) {
   static boolean isName(String text) {
     return !text.isEmpty()
         && text.chars()
-            .allMatch(
-                c ->
-                    c >= 'a' && c <= 'z'
-                        || c >= 'A' && c <= 'Z'
-                        || c >= '0' && c <= '9'
-                        || c == '_');
+            .allMatch(c ->
+                c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z' || c >= '0' && c <= '9' || c == '_');
   }
 
   static CommandError wrongName() {

@@ -105,13 +105,12 @@ final class LibraryLoader {
   private void run(LuaFunction main, boolean limited) {
     long end = clock.nanos() + MAX_NANOS;
     long realEnd = System.nanoTime() + MAX_REAL_NANOS;
-    rt.watch(
-        () -> {
-          if (limited && (clock.nanos() - end > 0 || System.nanoTime() - realEnd > 0)) {
-            throw new LuaState.Stopped("ERR FUNCTION LOAD timeout");
-          }
-          return STEPS;
-        });
+    rt.watch(() -> {
+      if (limited && (clock.nanos() - end > 0 || System.nanoTime() - realEnd > 0)) {
+        throw new LuaState.Stopped("ERR FUNCTION LOAD timeout");
+      }
+      return STEPS;
+    });
     rt.enter(loading);
     LuaThread thread = rt.begin();
     try {
@@ -203,12 +202,11 @@ final class LibraryLoader {
 
   private Map<String, Object> arguments(LuaTable table) {
     Map<String, Object> all = new LinkedHashMap<>();
-    table.forEach(
-        (key, value) ->
-            all.put(
-                text(key, "named argument key given to redis.register_function is not a string")
-                    .toLowerCase(Locale.ROOT),
-                value));
+    table.forEach((key, value) ->
+        all.put(
+            text(key, "named argument key given to redis.register_function is not a string")
+                .toLowerCase(Locale.ROOT),
+            value));
     return all;
   }
 

@@ -103,23 +103,21 @@ final class LuaToReply {
   private void map(LuaTable map, int depth) {
     long token = reply.beginMap();
     long[] pairs = {0};
-    map.forEach(
-        (key, value) -> {
-          write(key, depth + 1);
-          write(value, depth + 1);
-          pairs[0]++;
-        });
+    map.forEach((key, value) -> {
+      write(key, depth + 1);
+      write(value, depth + 1);
+      pairs[0]++;
+    });
     reply.endMap(token, pairs[0]);
   }
 
   private void set(LuaTable set, int depth) {
     long token = reply.beginSet();
     long[] members = {0};
-    set.forEach(
-        (key, value) -> {
-          write(key, depth + 1);
-          members[0]++;
-        });
+    set.forEach((key, value) -> {
+      write(key, depth + 1);
+      members[0]++;
+    });
     reply.endSet(token, members[0]);
   }
 

@@ -108,15 +108,14 @@ final class MessagePackWriter {
   private void table(LuaTable t, int level) {
     int[] size = {0, 0};
     boolean[] list = {true};
-    t.forEach(
-        (key, value) -> {
-          size[0]++;
-          if (key instanceof Double d && d > 0 && d == (int) d.doubleValue()) {
-            size[1] = Math.max(size[1], (int) d.doubleValue());
-          } else {
-            list[0] = false;
-          }
-        });
+    t.forEach((key, value) -> {
+      size[0]++;
+      if (key instanceof Double d && d > 0 && d == (int) d.doubleValue()) {
+        size[1] = Math.max(size[1], (int) d.doubleValue());
+      } else {
+        list[0] = false;
+      }
+    });
     rt.burn(size[0]);
     if (list[0] && size[0] == size[1]) {
       head(size[0], 0x90, 0xdc);
@@ -125,11 +124,10 @@ final class MessagePackWriter {
       }
     } else {
       head(size[0], 0x80, 0xde);
-      t.forEach(
-          (key, value) -> {
-            write(key, level + 1);
-            write(value, level + 1);
-          });
+      t.forEach((key, value) -> {
+        write(key, level + 1);
+        write(value, level + 1);
+      });
     }
   }
 

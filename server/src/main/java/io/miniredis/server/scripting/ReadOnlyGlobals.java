@@ -23,12 +23,11 @@ final class ReadOnlyGlobals {
     meta.freeze();
     LuaTable globals = rt.globals();
     globals.metatable(meta);
-    globals.forEach(
-        (key, value) -> {
-          if (value instanceof LuaTable t) {
-            t.freeze();
-          }
-        });
+    globals.forEach((key, value) -> {
+      if (value instanceof LuaTable t) {
+        t.freeze();
+      }
+    });
     rt.freezeStrings();
     globals.freeze();
     return meta;

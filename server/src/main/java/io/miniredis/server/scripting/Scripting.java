@@ -42,11 +42,10 @@ public final class Scripting {
     rt =
         new LuaState(
             Math.min(MAX_MEMORY, engine.memory().limits().largestCopy()), engine.memory()::room);
-    rt.whenCaught(
-        value ->
-            value instanceof LuaTable t && t.get(ReplyToLua.ERR) instanceof LuaString line
-                ? line
-                : value);
+    rt.whenCaught(value ->
+        value instanceof LuaTable t && t.get(ReplyToLua.ERR) instanceof LuaString line
+            ? line
+            : value);
     ScriptWatchdog watchdog = new ScriptWatchdog(engine.config(), engine.clock(), engine.busy());
     runner =
         new ScriptRunner(

@@ -59,13 +59,12 @@ public final class EmbeddedCommands {
       return;
     }
     DataImport dataImport = new DataImport(engine, persistence);
-    await(
-        () -> {
-          for (Path path : seeds) {
-            dataImport.load(path);
-          }
-          return seeds;
-        });
+    await(() -> {
+      for (Path path : seeds) {
+        dataImport.load(path);
+      }
+      return seeds;
+    });
   }
 
   /**

@@ -129,29 +129,27 @@ public final class EngineReset {
    * @param kept the waits that continue; other blocked clients get the replies of their timeouts
    */
   public void replaceState(Set<EndlessWait> kept, Runnable change) {
-    engine.changeExclusively(
-        () -> {
-          StreamListeners listeners =
-              engine.streamHooks() instanceof StreamListeners it ? it : null;
-          if (listeners != null) {
-            listeners.reset();
-          }
-          for (Session session : engine.sessionRegistry().all()) {
-            EndlessWait wait = EndlessWait.of(session);
-            if (wait == null || !kept.contains(wait)) {
-              engine.blockedClients().unblock(session, false);
-            } else if (listeners != null) {
-              listeners.staysBlocked(session);
-            }
-          }
-          // The first deliveries of the next test must not get the numbers of earlier ones.
-          engine.monotonicMillis().skipTo(engine.monotonicMillis().nextUnstamped());
-          engine.downtime().forget();
-          engine.monotonicMillis().forgetAdvances();
-          change.run();
-          engine.serverCron().activeExpiry().enable(true);
-          engine.serverCron().pause(false);
-        });
+    engine.changeExclusively(() -> {
+      StreamListeners listeners = engine.streamHooks() instanceof StreamListeners it ? it : null;
+      if (listeners != null) {
+        listeners.reset();
+      }
+      for (Session session : engine.sessionRegistry().all()) {
+        EndlessWait wait = EndlessWait.of(session);
+        if (wait == null || !kept.contains(wait)) {
+          engine.blockedClients().unblock(session, false);
+        } else if (listeners != null) {
+          listeners.staysBlocked(session);
+        }
+      }
+      // The first deliveries of the next test must not get the numbers of earlier ones.
+      engine.monotonicMillis().skipTo(engine.monotonicMillis().nextUnstamped());
+      engine.downtime().forget();
+      engine.monotonicMillis().forgetAdvances();
+      change.run();
+      engine.serverCron().activeExpiry().enable(true);
+      engine.serverCron().pause(false);
+    });
   }
 
   /**

@@ -90,11 +90,10 @@ public final class Outage {
       throw new IllegalStateException("the server is running");
     }
     try {
-      network.resume(
-          () -> {
-            engine.pausedCommands().end();
-            serverReset.restart(discardsData);
-          });
+      network.resume(() -> {
+        engine.pausedCommands().end();
+        serverReset.restart(discardsData);
+      });
       ended++;
       discardsAtEnd = false;
     } catch (IOException e) {

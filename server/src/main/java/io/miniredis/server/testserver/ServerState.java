@@ -57,15 +57,14 @@ public record ServerState(
   /** Captures the current state. Not for an event loop. */
   static ServerState of(Engine engine, boolean withData, LazyScripting scripting) {
     EngineReset engineReset = new EngineReset(engine);
-    return engineReset.readState(
-        () ->
-            new ServerState(
-                engine.identity().runId(),
-                engine.config().copy(),
-                engine.users().save(),
-                scripting.scripts(),
-                engineReset.endlessWaits(),
-                withData ? new DatasetImage(engine, scripting) : null));
+    return engineReset.readState(() ->
+        new ServerState(
+            engine.identity().runId(),
+            engine.config().copy(),
+            engine.users().save(),
+            scripting.scripts(),
+            engineReset.endlessWaits(),
+            withData ? new DatasetImage(engine, scripting) : null));
   }
 
   public ServerState withoutData() {

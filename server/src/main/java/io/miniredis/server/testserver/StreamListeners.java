@@ -151,13 +151,12 @@ public final class StreamListeners implements StreamHooks {
   synchronized void reset() {
     epoch++;
     histories.clear();
-    readers.forEach(
-        (session, reader) -> {
-          if (isBlockedInRead(session, reader)) {
-            reader.atReset.clear();
-            reader.atReset.addAll(reader.ofLastRead);
-          }
-        });
+    readers.forEach((session, reader) -> {
+      if (isBlockedInRead(session, reader)) {
+        reader.atReset.clear();
+        reader.atReset.addAll(reader.ofLastRead);
+      }
+    });
   }
 
   /**

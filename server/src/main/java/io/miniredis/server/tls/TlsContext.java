@@ -152,11 +152,10 @@ public final class TlsContext {
             PROTOCOLS.stream()
                 .filter(word::equalsIgnoreCase)
                 .findAny()
-                .orElseThrow(
-                    () ->
-                        new TlsException(
-                            "Invalid tls-protocols specified. Use a combination of 'TLSv1',"
-                                + " 'TLSv1.1', 'TLSv1.2' and 'TLSv1.3'.")));
+                .orElseThrow(() ->
+                    new TlsException(
+                        "Invalid tls-protocols specified. Use a combination of 'TLSv1',"
+                            + " 'TLSv1.1', 'TLSv1.2' and 'TLSv1.3'.")));
       }
     }
     if (wanted.isEmpty()) {

@@ -117,12 +117,11 @@ public final class ClusterBootstrap {
     CountDownLatch joined = new CountDownLatch(1);
     parts
         .cluster()
-        .onJoin(
-            () -> {
-              answerConsoles();
-              joined.countDown();
-              listenBeforeLoad();
-            });
+        .onJoin(() -> {
+          answerConsoles();
+          joined.countDown();
+          listenBeforeLoad();
+        });
     network.prepareTls();
     server.startConsole(joined);
     join(config.integer(Settings.PORT), config.integer(Settings.TLS_PORT));
@@ -206,10 +205,9 @@ public final class ClusterBootstrap {
     if (keepsData) {
       return ServiceLoader.load(ClusterProvider.class, ClusterProvider.class.getClassLoader())
           .findFirst()
-          .orElseThrow(
-              () ->
-                  new ConfigException(
-                      "cluster-enabled and cluster-nodes need io.miniredis:mini-redis-raft on the class path; MiniRedis.cluster(n) and MiniRedis.replicationGroup(n) do not"));
+          .orElseThrow(() ->
+              new ConfigException(
+                  "cluster-enabled and cluster-nodes need io.miniredis:mini-redis-raft on the class path; MiniRedis.cluster(n) and MiniRedis.replicationGroup(n) do not"));
     }
     if (!layout.seeds().stream().allMatch(layout.self()::equals)) {
       throw new ConfigException(

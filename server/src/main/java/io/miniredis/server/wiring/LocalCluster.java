@@ -236,15 +236,13 @@ public final class LocalCluster {
   public Node failover(Node current) {
     Node successor =
         replicasOf(current).stream()
-            .filter(
-                replica ->
-                    clusterNode(replica).hasLeader()
-                        && (replica == current || clusterNode(current).isMaster()))
+            .filter(replica ->
+                clusterNode(replica).hasLeader()
+                    && (replica == current || clusterNode(current).isMaster()))
             .findFirst()
-            .orElseThrow(
-                () ->
-                    new IllegalStateException(
-                        "a failover needs a replica that is connected to its master"));
+            .orElseThrow(() ->
+                new IllegalStateException(
+                    "a failover needs a replica that is connected to its master"));
     change(() -> await(successor, ClusterNode::failover));
     return successor;
   }
@@ -261,16 +259,14 @@ public final class LocalCluster {
     for (Node source : masters) {
       SlotSet share = slots.intersection(slotsOf(source));
       if (source != target && !share.isEmpty()) {
-        change(
-            () -> {
-              await(
-                  target,
-                  node -> node.importer().start(share).thenCompose(MigrationTask::completion));
-              if (!clusterNode(source).awaitTrimmed()) {
-                throw new IllegalStateException(
-                    "the keys of the slots " + share + " are still on their old node");
-              }
-            });
+        change(() -> {
+          await(
+              target, node -> node.importer().start(share).thenCompose(MigrationTask::completion));
+          if (!clusterNode(source).awaitTrimmed()) {
+            throw new IllegalStateException(
+                "the keys of the slots " + share + " are still on their old node");
+          }
+        });
       }
     }
   }

@@ -94,24 +94,23 @@ public final class NodeOptions {
     Map<String, List<Integer>> byOption = new TreeMap<>();
     ports.values().forEach(each -> byOption.put(each.option(), each.numbers()));
     Set<Integer> taken = new HashSet<>();
-    byOption.forEach(
-        (option, numbers) -> {
-          if (!numbers.isEmpty() && numbers.size() != size) {
-            throw new ConfigException(
-                option
-                    + " needs one port for each of the "
-                    + size
-                    + " nodes, was "
-                    + numbers
-                    + "; 0 stands for a free port");
-          }
-          for (int port : numbers) {
-            if (port != 0 && !taken.add(port)) {
-              throw new ConfigException(
-                  option + " names the port " + port + ", which is given twice: use each once");
-            }
-          }
-        });
+    byOption.forEach((option, numbers) -> {
+      if (!numbers.isEmpty() && numbers.size() != size) {
+        throw new ConfigException(
+            option
+                + " needs one port for each of the "
+                + size
+                + " nodes, was "
+                + numbers
+                + "; 0 stands for a free port");
+      }
+      for (int port : numbers) {
+        if (port != 0 && !taken.add(port)) {
+          throw new ConfigException(
+              option + " names the port " + port + ", which is given twice: use each once");
+        }
+      }
+    });
   }
 
   private void checkSettings(StartOptions options) {

@@ -349,11 +349,10 @@ public final class Server implements ServerControl, AutoCloseable {
     engine
         .scheduler()
         .background("mini-redis-failure")
-        .execute(
-            () -> {
-              shutdown.close();
-              options.onFailure.run();
-            });
+        .execute(() -> {
+          shutdown.close();
+          options.onFailure.run();
+        });
   }
 
   /** Stops the server, and throws {@link UncheckedIOException} if not all data could be saved. */

@@ -37,12 +37,11 @@ class FormerLeaderTest {
 
       assertThat(client.send("PING")).isEqualTo("+PONG"); // so the event loop is idle
 
-      member.exclusively(
-          () -> {
-            client.write("INCR", "a");
-            Await.until("the command has begun, and needs the lock", () -> hasBegun("INCR"));
-            member.follows(new NodeAddress("127.0.0.1", 1, 0), 2);
-          });
+      member.exclusively(() -> {
+        client.write("INCR", "a");
+        Await.until("the command has begun, and needs the lock", () -> hasBegun("INCR"));
+        member.follows(new NodeAddress("127.0.0.1", 1, 0), 2);
+      });
 
       assertThat(client.read()).isEqualTo("closed");
     }

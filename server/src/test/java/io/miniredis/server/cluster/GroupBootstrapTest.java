@@ -155,13 +155,12 @@ class GroupBootstrapTest {
     startAll();
 
     assertThat(awaitErrors(3))
-        .allSatisfy(
-            line ->
-                assertThat(line)
-                    .contains(
-                        "the first members have different data",
-                        files(1).resolve("dump.rdb") + " on node1:7000",
-                        files(2).resolve("dump.rdb") + " on node2:7000"));
+        .allSatisfy(line ->
+            assertThat(line)
+                .contains(
+                    "the first members have different data",
+                    files(1).resolve("dump.rdb") + " on node1:7000",
+                    files(2).resolve("dump.rdb") + " on node2:7000"));
   }
 
   @Test

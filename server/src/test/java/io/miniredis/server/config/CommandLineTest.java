@@ -75,11 +75,10 @@ class CommandLineTest {
       assertThat(config.text(Settings.HZ)).isEqualTo("3");
     }
     assertThatExceptionOfType(ConfigException.class)
-        .isThrownBy(
-            () ->
-                parse("-")
-                    .configure(
-                        new ByteArrayInputStream(SurrogateEscape.encode("hz 1\nfoo 1")), Map.of()))
+        .isThrownBy(() ->
+            parse("-")
+                .configure(
+                    new ByteArrayInputStream(SurrogateEscape.encode("hz 1\nfoo 1")), Map.of()))
         .withMessage("standard input:2: unknown setting 'foo'");
   }
 

@@ -125,14 +125,13 @@ class DeterminismTest {
                   server.engine, server.parts().scripting(), server.parts().persistence()));
       ByteArrayOutputStream file = new ByteArrayOutputStream();
       host.background()
-          .execute(
-              () -> {
-                try (snapshot) {
-                  snapshot.writeTo(Channels.newChannel(file), new byte[0]);
-                } catch (IOException e) {
-                  throw new UncheckedIOException(e);
-                }
-              });
+          .execute(() -> {
+            try (snapshot) {
+              snapshot.writeTo(Channels.newChannel(file), new byte[0]);
+            } catch (IOException e) {
+              throw new UncheckedIOException(e);
+            }
+          });
       for (int i = 0; !simulation.runUntil(() -> file.size() > 0, 1); i++) {
         client.send("APPEND key:" + i + " more");
       }

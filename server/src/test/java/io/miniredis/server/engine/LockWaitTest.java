@@ -123,61 +123,54 @@ class LockWaitTest {
           ALL | GET k
           """)
   void aPauseHoldsWaitingCommandsWithoutTheirLocks(String mode, String commands) {
-    likeOneLoop(
-        scene -> {
-          assertThat(scene.sendBehind(commands, "CLIENT PAUSE 60000 " + mode, "SET own 1"))
-              .isEqualTo("[:0 +OK +OK]");
-          scene.awaitHeld();
-          Engine engine = scene.server.engine();
-          engine.shards().exclusively(() -> assertThat(engine.changes()).isOne());
-          engine.pausedCommands().end();
-          return scene.replies();
-        });
+    likeOneLoop(scene -> {
+      assertThat(scene.sendBehind(commands, "CLIENT PAUSE 60000 " + mode, "SET own 1"))
+          .isEqualTo("[:0 +OK +OK]");
+      scene.awaitHeld();
+      Engine engine = scene.server.engine();
+      engine.shards().exclusively(() -> assertThat(engine.changes()).isOne());
+      engine.pausedCommands().end();
+      return scene.replies();
+    });
   }
 
   @Test
   void aPauseIsAnsweredAfterTheRunningWrite() {
-    likeOneLoop(
-        scene -> {
-          try (SlowScript script = new SlowScript(scene.server.engine(), scene.admin, "INCR k")) {
-            script.sendBehind(scene.clients, "CLIENT PAUSE 60000 WRITE");
-            assertThat(scene.clients).noneMatch(TestClient::hasInput);
-          }
-          return scene.replies();
-        });
+    likeOneLoop(scene -> {
+      try (SlowScript script = new SlowScript(scene.server.engine(), scene.admin, "INCR k")) {
+        script.sendBehind(scene.clients, "CLIENT PAUSE 60000 WRITE");
+        assertThat(scene.clients).noneMatch(TestClient::hasInput);
+      }
+      return scene.replies();
+    });
   }
 
   @Test
   void aPauseStopsAnEvictionThatWaitsForItsLock() {
-    likeOneLoop(
-        scene -> {
-          scene.admin.pipeline("MSET a 1 b 2 c 3", "CONFIG SET maxmemory-policy allkeys-lru");
-          Engine engine = scene.server.engine();
-          try (SlowScript script =
-              new SlowScript(
-                  engine,
-                  scene.admin,
-                  List.of("CONFIG SET maxmemory 1"),
-                  "CLIENT PAUSE 60000 WRITE")) {
-            script.sendBehind(scene.clients, "EXISTS a b c");
-          }
-          return scene.replies();
-        });
+    likeOneLoop(scene -> {
+      scene.admin.pipeline("MSET a 1 b 2 c 3", "CONFIG SET maxmemory-policy allkeys-lru");
+      Engine engine = scene.server.engine();
+      try (SlowScript script =
+          new SlowScript(
+              engine, scene.admin, List.of("CONFIG SET maxmemory 1"), "CLIENT PAUSE 60000 WRITE")) {
+        script.sendBehind(scene.clients, "EXISTS a b c");
+      }
+      return scene.replies();
+    });
   }
 
   @Test
   void aBlockedClientTakesNothingDuringAPause() {
-    likeOneLoop(
-        scene -> {
-          TestClient blocked = scene.clients.getFirst();
-          blocked.write("BLPOP", "k", "0");
-          Await.until("it waits", () -> scene.server.engine().blockedClients().waiting() == 1);
-          scene.admin.pipeline("MULTI", "RPUSH k a", "CLIENT PAUSE 60000 WRITE", "EXEC");
-          assertThat(scene.admin.send("LLEN", "k")).isEqualTo(":1");
-          scene.admin.send("CLIENT", "UNPAUSE");
-          scene.server.advance(Duration.ofMillis(1));
-          return blocked.read();
-        });
+    likeOneLoop(scene -> {
+      TestClient blocked = scene.clients.getFirst();
+      blocked.write("BLPOP", "k", "0");
+      Await.until("it waits", () -> scene.server.engine().blockedClients().waiting() == 1);
+      scene.admin.pipeline("MULTI", "RPUSH k a", "CLIENT PAUSE 60000 WRITE", "EXEC");
+      assertThat(scene.admin.send("LLEN", "k")).isEqualTo(":1");
+      scene.admin.send("CLIENT", "UNPAUSE");
+      scene.server.advance(Duration.ofMillis(1));
+      return blocked.read();
+    });
   }
 
   @ParameterizedTest
@@ -202,14 +195,13 @@ class LockWaitTest {
           """)
   void aCommandTakesItsTimeAfterTheWait(String setup, String commands, String probe) {
     List<String> replies =
-        likeOneLoop(
-            scene -> {
-              scene.admin.pipeline(setup.split("; "));
-              scene.sendBehind(commands);
-              List<String> all = new ArrayList<>(scene.replies());
-              all.addAll(scene.admin.pipeline(probe));
-              return all;
-            });
+        likeOneLoop(scene -> {
+          scene.admin.pipeline(setup.split("; "));
+          scene.sendBehind(commands);
+          List<String> all = new ArrayList<>(scene.replies());
+          all.addAll(scene.admin.pipeline(probe));
+          return all;
+        });
     assertThat(replies).noneMatch(reply -> reply.startsWith("-"));
   }
 
@@ -221,11 +213,10 @@ class LockWaitTest {
 
   @Test
   void theSlowLogDoesNotBlameWaitingCommands() {
-    likeOneLoop(
-        scene -> {
-          scene.sendBehind("GET k");
-          scene.replies();
-          return scene.admin.send("SLOWLOG", "LEN");
-        });
+    likeOneLoop(scene -> {
+      scene.sendBehind("GET k");
+      scene.replies();
+      return scene.admin.send("SLOWLOG", "LEN");
+    });
   }
 }

@@ -127,11 +127,10 @@ class LongScriptTest {
       local.advance(Duration.ofSeconds(1));
       engine
           .serverCron()
-          .alsoAtEachTick(
-              () -> { // a tick has begun when the script ends
-                script.toEnd.countDown();
-                Await.until("the script ends", () -> !busy.isOn());
-              });
+          .alsoAtEachTick(() -> { // a tick has begun when the script ends
+            script.toEnd.countDown();
+            Await.until("the script ends", () -> !busy.isOn());
+          });
       inAnotherThread(Executors.callable(() -> engine.serverCron().tick()));
     }
     local.advance(Duration.ZERO); // the remaining work of the script, if the tick was faster

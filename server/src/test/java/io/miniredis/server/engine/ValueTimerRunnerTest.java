@@ -180,15 +180,14 @@ class ValueTimerRunnerTest {
     alarm.join();
     engine
         .serverCron()
-        .alsoAtEachTick(
-            () -> {
-              atWork.countDown();
-              try {
-                assertThat(goOn.await(60, TimeUnit.SECONDS)).isTrue();
-              } catch (InterruptedException e) {
-                throw new IllegalStateException(e);
-              }
-            });
+        .alsoAtEachTick(() -> {
+          atWork.countDown();
+          try {
+            assertThat(goOn.await(60, TimeUnit.SECONDS)).isTrue();
+          } catch (InterruptedException e) {
+            throw new IllegalStateException(e);
+          }
+        });
     Thread regular = Thread.ofPlatform().start(() -> engine.serverCron().tick());
     atWork.await();
     engine.busy().end();

@@ -48,12 +48,11 @@ class FaultCheckTest {
             Map.entry("times already", () -> faults.onAny().times(3).once()),
             Map.entry("after already", () -> faults.onAny().after(1).after(2)),
             Map.entry("user already", () -> faults.onAny().user("a").user("b")))
-        .forEach(
-            (message, call) ->
-                assertThatIllegalArgumentException()
-                    .as(message)
-                    .isThrownBy(call)
-                    .withMessageContaining(message));
+        .forEach((message, call) ->
+            assertThatIllegalArgumentException()
+                .as(message)
+                .isThrownBy(call)
+                .withMessageContaining(message));
     check.close(); // the test has been told
   }
 

@@ -120,16 +120,15 @@ class HostileClientsTest {
     String batch = TestClient.encode("GET", "large").repeat(1000);
     Thread sends =
         Thread.ofVirtual()
-            .start(
-                () -> {
-                  try {
-                    for (int i = 0; i < 200; i++) {
-                      greedy.writeRaw(batch);
-                    }
-                  } catch (RuntimeException e) {
-                    // closed below
-                  }
-                });
+            .start(() -> {
+              try {
+                for (int i = 0; i < 200; i++) {
+                  greedy.writeRaw(batch);
+                }
+              } catch (RuntimeException e) {
+                // closed below
+              }
+            });
     for (int i = 0; i < 50; i++) {
       assertOthersAreServed();
       assertThat(taken()).isLessThan(16L * MB);

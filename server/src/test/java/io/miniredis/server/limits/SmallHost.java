@@ -21,16 +21,15 @@ final class SmallHost {
       kept.add(new byte[PIECE]);
     }
     Thread work =
-        new Thread(
-            () -> {
-              for (int i = 0; !Thread.interrupted(); i = (i + 1) % Math.max(1, kept.size())) {
-                byte[] fresh = new byte[PIECE];
-                if (!kept.isEmpty()) {
-                  kept.set(i, fresh);
-                }
-                Thread.yield();
-              }
-            });
+        new Thread(() -> {
+          for (int i = 0; !Thread.interrupted(); i = (i + 1) % Math.max(1, kept.size())) {
+            byte[] fresh = new byte[PIECE];
+            if (!kept.isEmpty()) {
+              kept.set(i, fresh);
+            }
+            Thread.yield();
+          }
+        });
     work.setDaemon(true);
     work.start();
     String maxmemory = kept.isEmpty() ? "0" : "20mb";

@@ -68,12 +68,10 @@ class AdmissionControlTest {
 
   private static boolean isForAConnection() {
     return StackWalker.getInstance()
-        .walk(
-            frames ->
-                frames.anyMatch(
-                    frame ->
-                        frame.getClassName().equals(Connection.class.getName())
-                            && frame.getMethodName().equals("<init>")));
+        .walk(frames ->
+            frames.anyMatch(frame ->
+                frame.getClassName().equals(Connection.class.getName())
+                    && frame.getMethodName().equals("<init>")));
   }
 
   @Test

@@ -146,11 +146,10 @@ class DurableRepliesTest {
     // The loop pauses until the answer is queued, so that its timer does not reach the locks first.
     session
         .clientConnection()
-        .execute(
-            () -> {
-              loop.complete(Thread.currentThread());
-              Await.until("the shards are locked", locked::isDone);
-            });
+        .execute(() -> {
+          loop.complete(Thread.currentThread());
+          Await.until("the shards are locked", locked::isDone);
+        });
     Thread thread = loop.join();
 
     shards.lock(shards.all());

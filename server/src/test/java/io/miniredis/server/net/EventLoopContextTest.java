@@ -107,11 +107,10 @@ class EventLoopContextTest {
 
   private void stopLoopOf(Connection connection) {
     CountDownLatch stopped = new CountDownLatch(1);
-    connection.execute(
-        () -> {
-          stopped.countDown();
-          Await.latch(firstGate);
-        });
+    connection.execute(() -> {
+      stopped.countDown();
+      Await.latch(firstGate);
+    });
     Await.latch(stopped);
   }
 

@@ -61,39 +61,36 @@ class EventLoopsTest {
 
   @Test
   void eachLoopOpensItsSelectorOnceForItsFirstConnection() {
-    withThreeLoops(
-        loops -> {
-          assertThat(loops.next()).isSameAs(loops.first());
-          assertThat(selectors).hasValue(1);
-          assertThat(loops.next()).isNotSameAs(loops.first());
-          assertThat(selectors).hasValue(2);
-          for (int i = 0; i < 10; i++) {
-            loops.next();
-          }
-          assertThat(selectors).hasValue(3);
-        });
+    withThreeLoops(loops -> {
+      assertThat(loops.next()).isSameAs(loops.first());
+      assertThat(selectors).hasValue(1);
+      assertThat(loops.next()).isNotSameAs(loops.first());
+      assertThat(selectors).hasValue(2);
+      for (int i = 0; i < 10; i++) {
+        loops.next();
+      }
+      assertThat(selectors).hasValue(3);
+    });
   }
 
   @Test
   void theFirstLoopStandsInWhileAnotherCannotBeCreated() {
-    withThreeLoops(
-        loops -> {
-          hasDescriptors.set(false);
-          assertThat(loops.get(1).executor()).isSameAs(loops.first());
-          hasDescriptors.set(true);
-          assertThat(loops.get(1).executor()).isNotSameAs(loops.first());
-        });
+    withThreeLoops(loops -> {
+      hasDescriptors.set(false);
+      assertThat(loops.get(1).executor()).isSameAs(loops.first());
+      hasDescriptors.set(true);
+      assertThat(loops.get(1).executor()).isNotSameAs(loops.first());
+    });
   }
 
   @Test
   void aConnectionAfterTheEndCreatesNoLoop() {
-    withThreeLoops(
-        loops -> {
-          loops.next();
-          loops.close(1, TimeUnit.MINUTES);
-          assertThat(loops.next().isTerminated()).isTrue();
-          assertThat(selectors).hasValue(1);
-        });
+    withThreeLoops(loops -> {
+      loops.next();
+      loops.close(1, TimeUnit.MINUTES);
+      assertThat(loops.next().isTerminated()).isTrue();
+      assertThat(selectors).hasValue(1);
+    });
   }
 
   private void withThreeLoops(Consumer<EventLoops> test) {

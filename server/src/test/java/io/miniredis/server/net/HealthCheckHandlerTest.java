@@ -26,11 +26,10 @@ class HealthCheckHandlerTest {
       for (Executor loop : server.network().eventLoops()) {
         CompletableFuture<Void> release = new CompletableFuture<>();
         CompletableFuture<Void> stuck = new CompletableFuture<>();
-        loop.execute(
-            () -> {
-              stuck.complete(null);
-              release.join();
-            });
+        loop.execute(() -> {
+          stuck.complete(null);
+          release.join();
+        });
         stuck.join();
         try (TestClient check = new TestClient(port.get());
             TestClient nextCheck = new TestClient(port.get())) {

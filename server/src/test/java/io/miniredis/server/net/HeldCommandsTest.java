@@ -411,11 +411,10 @@ class HeldCommandsTest {
     CountDownLatch stopped = new CountDownLatch(1);
     CountDownLatch gate = gate();
     of.clientConnection()
-        .execute(
-            () -> {
-              stopped.countDown();
-              Await.latch(gate);
-            });
+        .execute(() -> {
+          stopped.countDown();
+          Await.latch(gate);
+        });
     Await.latch(stopped);
     return gate::countDown;
   }

@@ -153,11 +153,10 @@ class OrderOfEventsTest {
     engine
         .pubsub()
         .mailbox(1)
-        .bind(
-            wakeup -> { // the fastest loop that there can be
-              wakeup.run();
-              second.endTurn();
-            });
+        .bind(wakeup -> { // the fastest loop that there can be
+          wakeup.run();
+          second.endTurn();
+        });
     publisher.send(command);
     assertThat(events).singleElement().asString().matches("subscriber p?message .* pmessage .*");
   }

@@ -97,18 +97,17 @@ class QueryBufferTest {
     var turn =
         channel
             .eventLoop()
-            .submit(
-                () -> {
-                  var reads = channel.unsafe().recvBufAllocHandle();
-                  reads.reset(channel.config());
-                  reads.attemptedBytesRead(read);
-                  reads.lastBytesRead(read);
-                  reads.incMessagesRead(1);
-                  channel.pipeline().fireChannelRead(Unpooled.wrappedBuffer(bytes));
-                  boolean again = reads.continueReading();
-                  channel.pipeline().fireChannelReadComplete();
-                  return again;
-                });
+            .submit(() -> {
+              var reads = channel.unsafe().recvBufAllocHandle();
+              reads.reset(channel.config());
+              reads.attemptedBytesRead(read);
+              reads.lastBytesRead(read);
+              reads.incMessagesRead(1);
+              channel.pipeline().fireChannelRead(Unpooled.wrappedBuffer(bytes));
+              boolean again = reads.continueReading();
+              channel.pipeline().fireChannelReadComplete();
+              return again;
+            });
     assertThat(turn.syncUninterruptibly().getNow()).isEqualTo(isReadAgain);
   }
 }

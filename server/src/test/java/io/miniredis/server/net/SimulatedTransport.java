@@ -68,12 +68,11 @@ public final class SimulatedTransport {
   /** Accepts a connection. */
   public Socket connect(Peer peer) {
     Socket socket = new Socket(peer);
-    loop.execute(
-        () -> {
-          eventLoop.register(socket);
-          AdmissionControl.acquireSlot(engine);
-          Connection.begin(socket, engine, context);
-        });
+    loop.execute(() -> {
+      eventLoop.register(socket);
+      AdmissionControl.acquireSlot(engine);
+      Connection.begin(socket, engine, context);
+    });
     return socket;
   }
 

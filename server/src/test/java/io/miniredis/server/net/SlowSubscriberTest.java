@@ -151,12 +151,11 @@ class SlowSubscriberTest {
       String message = "x".repeat(MEGABYTE);
       Thread writer =
           Thread.ofPlatform()
-              .start(
-                  () -> {
-                    for (int i = 0; i < messages; i++) {
-                      publisher.write("PUBLISH", "a", message);
-                    }
-                  });
+              .start(() -> {
+                for (int i = 0; i < messages; i++) {
+                  publisher.write("PUBLISH", "a", message);
+                }
+              });
       Await.until("the publisher waits", () -> server.engine().pausedCommands().held() == 1);
       assertThat(other.send("PING")).isEqualTo("+PONG");
       assertThat(other.send("GET", "k")).isEqualTo("nil");

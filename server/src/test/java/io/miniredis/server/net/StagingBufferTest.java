@@ -64,13 +64,12 @@ class StagingBufferTest {
     TestRequirements.epoll(connection.channel instanceof UnixChannel);
     List<TestClient> leaving = Stream.generate(server::client).limit(3).toList();
     List<Connection> left = leaving.stream().map(this::connectionOf).toList();
-    inOneTurn(
-        () -> {
-          leaving.forEach(other -> other.write("PING"));
-          leaving.get(0).reset();
-          leaving.get(1).write("QUIT");
-          client.write("CLIENT", "KILL", "ID", Long.toString(left.get(2).session.id()));
-        });
+    inOneTurn(() -> {
+      leaving.forEach(other -> other.write("PING"));
+      leaving.get(0).reset();
+      leaving.get(1).write("QUIT");
+      client.write("CLIENT", "KILL", "ID", Long.toString(left.get(2).session.id()));
+    });
     client.read();
     Await.until("they have left", () -> left.stream().noneMatch(c -> c.channel.isRegistered()));
     ReplyBuffers buffers = new ReplyBuffers();
@@ -96,11 +95,10 @@ class StagingBufferTest {
     CountDownLatch stopped = new CountDownLatch(1);
     CountDownLatch written = new CountDownLatch(1);
     connectionOf(server.client())
-        .execute(
-            () -> {
-              stopped.countDown();
-              Await.latch(written);
-            });
+        .execute(() -> {
+          stopped.countDown();
+          Await.latch(written);
+        });
     try {
       Await.latch(stopped);
       writes.run();

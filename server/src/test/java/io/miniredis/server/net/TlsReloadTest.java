@@ -210,17 +210,16 @@ class TlsReloadTest {
     List<CompletableFuture<Void>> clients = new ArrayList<>();
     for (int i = 0; i < 2; i++) {
       clients.add(
-          CompletableFuture.runAsync(
-              () -> {
-                while (!ended.get()) {
-                  try {
-                    assertThat(nameOfServer(context, port)).containsAnyOf("CN=first", "CN=second");
-                    connections.incrementAndGet();
-                  } catch (IOException e) {
-                    throw new AssertionError(e);
-                  }
-                }
-              }));
+          CompletableFuture.runAsync(() -> {
+            while (!ended.get()) {
+              try {
+                assertThat(nameOfServer(context, port)).containsAnyOf("CN=first", "CN=second");
+                connections.incrementAndGet();
+              } catch (IOException e) {
+                throw new AssertionError(e);
+              }
+            }
+          }));
     }
     TestClient admin = server.client();
     for (int i = 0; i < 20 || connections.get() < 20; i++) {

@@ -85,12 +85,11 @@ class TlsTest {
       TestClient client = server.client(authority.clientContext());
       assertThat(client.send("SET", "large", large)).isEqualTo("+OK");
       Thread reader =
-          new Thread(
-              () -> {
-                for (int i = 0; i < 5; i++) {
-                  client.write("GET", "large");
-                }
-              });
+          new Thread(() -> {
+            for (int i = 0; i < 5; i++) {
+              client.write("GET", "large");
+            }
+          });
       reader.start();
       for (int i = 0; i < 5; i++) {
         assertThat(client.read()).isEqualTo(large);

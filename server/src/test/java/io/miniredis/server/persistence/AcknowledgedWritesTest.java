@@ -316,15 +316,14 @@ class AcknowledgedWritesTest {
   private static CompletableFuture<Void> inBackground(Job job) {
     CompletableFuture<Void> done = new CompletableFuture<>();
     Thread.ofPlatform()
-        .start(
-            () -> {
-              try {
-                job.run();
-                done.complete(null);
-              } catch (IOException e) {
-                done.completeExceptionally(e);
-              }
-            });
+        .start(() -> {
+          try {
+            job.run();
+            done.complete(null);
+          } catch (IOException e) {
+            done.completeExceptionally(e);
+          }
+        });
     return done;
   }
 

@@ -123,16 +123,15 @@ class AofBaseFailureTest {
   @Test
   void theNewIncrementalFileFailsBeforeTheBaseIsComplete() throws Exception {
     persistence.start();
-    switchOn(
-        () -> {
-          disk.hook( // a write that fails with an IOException would be continued
-              () -> {
-                disk.hook(() -> {});
-                throw new IllegalStateException("the writer ends");
-              });
-          client.send("SET a 1");
-          Await.until("it is noticed", () -> persistence.info().appendingFailed());
-        });
+    switchOn(() -> {
+      disk.hook( // a write that fails with an IOException would be continued
+          () -> {
+            disk.hook(() -> {});
+            throw new IllegalStateException("the writer ends");
+          });
+      client.send("SET a 1");
+      Await.until("it is noticed", () -> persistence.info().appendingFailed());
+    });
     settle();
     assertThat(client.send("SET a 2")).startsWith("-MISCONF");
     Await.until(
@@ -216,11 +215,10 @@ class AofBaseFailureTest {
     settle();
     client.send("SET a 1");
     switchOff();
-    switchOn(
-        () -> {
-          client.send("SET a 2");
-          disk.refused = ".manifest";
-        });
+    switchOn(() -> {
+      client.send("SET a 2");
+      disk.refused = ".manifest";
+    });
     settle();
     disk.refused = "(nothing)";
     assertThat(persistence.info().lastRewriteFailed()).isTrue();

@@ -48,13 +48,12 @@ class AofStartupTest {
     }
     Set<String> answers = new ConcurrentSkipListSet<>();
     persistence.prepare();
-    disk.hook(
-        () -> {
-          answers.add(client.send("SET k v"));
-          if (persistence.isDurable()) {
-            answers.add("durable");
-          }
-        });
+    disk.hook(() -> {
+      answers.add(client.send("SET k v"));
+      if (persistence.isDurable()) {
+        answers.add("durable");
+      }
+    });
     persistence.start();
     disk.hook(() -> {});
     assertThat(answers).as("while it starts").containsExactly(LOADING);
@@ -65,12 +64,11 @@ class AofStartupTest {
   @Test
   void aServerEndedDuringItsStartWritesNothing() throws Exception {
     AtomicBoolean first = new AtomicBoolean(true);
-    disk.hook(
-        () -> {
-          if (first.getAndSet(false)) {
-            persistence.end();
-          }
-        });
+    disk.hook(() -> {
+      if (first.getAndSet(false)) {
+        persistence.end();
+      }
+    });
     persistence.prepare();
     persistence.start();
     assertThat(persistence.isAppending()).isFalse();
@@ -83,13 +81,12 @@ class AofStartupTest {
     run(disk, "SET k 1");
     persistence.prepare();
     AtomicBoolean first = new AtomicBoolean(true);
-    disk.beforeReading(
-        () -> {
-          if (first.getAndSet(false)) {
-            persistence.end();
-            assertThatThrownBy(() -> run(disk, "SET k 2")).hasMessageContaining("is used");
-          }
-        });
+    disk.beforeReading(() -> {
+      if (first.getAndSet(false)) {
+        persistence.end();
+        assertThatThrownBy(() -> run(disk, "SET k 2")).hasMessageContaining("is used");
+      }
+    });
     persistence.start();
     assertThat(first).isFalse();
     run(disk, "SET k 2");
@@ -114,11 +111,10 @@ class AofStartupTest {
     run(disk, "PERSIST session:1", "PEXPIREAT session:2 " + (soon + 100_000));
     persistence.prepare();
     local.clock.advance(Duration.ofSeconds(1));
-    disk.beforeReading(
-        () -> {
-          local.engine.serverCron().tick();
-          client.send("WATCH session:1 session:2");
-        });
+    disk.beforeReading(() -> {
+      local.engine.serverCron().tick();
+      client.send("WATCH session:1 session:2");
+    });
     persistence.start();
     assertThat(client.send("MGET session:1 session:2")).isEqualTo("[a b]");
   }

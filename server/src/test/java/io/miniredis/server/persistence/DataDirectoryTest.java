@@ -585,14 +585,13 @@ class DataDirectoryTest {
     List<Disk> images = new CopyOnWriteArrayList<>();
     Path base = directory.resolve("appendonlydir/temp-appendonly.aof-base");
     AtomicBoolean hasWritten = new AtomicBoolean();
-    disk.hook(
-        () -> {
-          if (disk.exists(base) && hasWritten.compareAndSet(false, true)) {
-            local.client().send("SET during rewrite");
-            Await.until("it is written", () -> persistence.appendOnly().pending() == 0);
-          }
-          images.add(disk.image(random));
-        });
+    disk.hook(() -> {
+      if (disk.exists(base) && hasWritten.compareAndSet(false, true)) {
+        local.client().send("SET during rewrite");
+        Await.until("it is written", () -> persistence.appendOnly().pending() == 0);
+      }
+      images.add(disk.image(random));
+    });
     local.client().send("CONFIG SET appendfsync always appendonly yes");
     awaitJobs(local, persistence);
     disk.hook(() -> {});

@@ -126,14 +126,13 @@ class DataReplacerTest {
 
     assertThat(client.send("GET", "changed")).isEqualTo("new");
     Map<Listener, String> missed = new EnumMap<>(Listener.class);
-    checks.forEach(
-        (listener, check) -> {
-          try {
-            check.run();
-          } catch (AssertionError | UncheckedIOException e) {
-            missed.put(listener, e.toString());
-          }
-        });
+    checks.forEach((listener, check) -> {
+      try {
+        check.run();
+      } catch (AssertionError | UncheckedIOException e) {
+        missed.put(listener, e.toString());
+      }
+    });
     assertThat(missed).isEmpty();
   }
 

@@ -322,11 +322,9 @@ class DirectoryStatesTest {
     for (Disk image : images) {
       assertThat(runOn(image, "KEYS *")).isEqualTo("[write-x]");
       assertThat(List.of(1, 2))
-          .anyMatch(
-              n ->
-                  image.exists(
-                      directory.resolve(
-                          "appendonlydir.replaced-" + n + "/appendonly.aof.manifest")));
+          .anyMatch(n ->
+              image.exists(
+                  directory.resolve("appendonlydir.replaced-" + n + "/appendonly.aof.manifest")));
     }
   }
 

@@ -73,15 +73,14 @@ class FilesAfterCloseTest {
         .engine()
         .scheduler()
         .background()
-        .execute(
-            () -> {
-              ending.join();
-              try {
-                parts.persistence().disk().replace(file, new byte[] {1});
-              } catch (IOException e) {
-                throw new AssertionError(e);
-              }
-            });
+        .execute(() -> {
+          ending.join();
+          try {
+            parts.persistence().disk().replace(file, new byte[] {1});
+          } catch (IOException e) {
+            throw new AssertionError(e);
+          }
+        });
 
     server.close();
 

@@ -99,22 +99,21 @@ abstract class FullHeapSnapshotCases {
     int parts = fill(shape);
     long unaccounted = unaccountedHeap();
 
-    assertIsAborted(
-        () -> {
-          int changes = 0;
-          while (send(shape, shape.change, changes++ % parts)) {
-            assertThat(changes).as("changes before writes wait").isLessThan(2 * parts);
-          }
-          assertThat(changes).isGreaterThan(parts / 20);
-          assertThat(unaccountedHeap() - unaccounted).isLessThan(SLACK);
-          assertThat(client.send("DBSIZE")).startsWith(":");
+    assertIsAborted(() -> {
+      int changes = 0;
+      while (send(shape, shape.change, changes++ % parts)) {
+        assertThat(changes).as("changes before writes wait").isLessThan(2 * parts);
+      }
+      assertThat(changes).isGreaterThan(parts / 20);
+      assertThat(unaccountedHeap() - unaccounted).isLessThan(SLACK);
+      assertThat(client.send("DBSIZE")).startsWith(":");
 
-          local.advance(Duration.ofSeconds(1));
-          local.engine.serverCron().tick();
+      local.advance(Duration.ofSeconds(1));
+      local.engine.serverCron().tick();
 
-          assertThat(client.send("FLUSHALL")).isEqualTo("+OK");
-          assertThat(unaccountedHeap() - unaccounted).isLessThan(SLACK);
-        });
+      assertThat(client.send("FLUSHALL")).isEqualTo("+OK");
+      assertThat(unaccountedHeap() - unaccounted).isLessThan(SLACK);
+    });
   }
 
   @ParameterizedTest
@@ -124,17 +123,16 @@ abstract class FullHeapSnapshotCases {
     budget.takeAnyway(MB); // otherwise the largest JSON document fits into the working memory
     long unaccounted = unaccountedHeap();
 
-    assertIsAborted(
-        () -> {
-          client.send(shape.name.length() % 2 == 0 ? "DEL k" : "RENAME k moved");
-          client.send("FLUSHDB");
-          assertThat(unaccountedHeap() - unaccounted).isLessThan(SLACK);
+    assertIsAborted(() -> {
+      client.send(shape.name.length() % 2 == 0 ? "DEL k" : "RENAME k moved");
+      client.send("FLUSHDB");
+      assertThat(unaccountedHeap() - unaccounted).isLessThan(SLACK);
 
-          // These parts can be neither shared nor copied, so the stuck writer holds their stream.
-          boolean isPinned = shape.name.matches("pending entries|stream producers");
-          assertThat(refillInAScript()).matches(isPinned ? "-OOM .*" : ":1");
-          assertThat(unaccountedHeap() - unaccounted).isLessThan(SLACK);
-        });
+      // These parts can be neither shared nor copied, so the stuck writer holds their stream.
+      boolean isPinned = shape.name.matches("pending entries|stream producers");
+      assertThat(refillInAScript()).matches(isPinned ? "-OOM .*" : ":1");
+      assertThat(unaccountedHeap() - unaccounted).isLessThan(SLACK);
+    });
   }
 
   @ParameterizedTest

@@ -68,13 +68,12 @@ class FullHeapSnapshotTest extends FullHeapSnapshotCases {
     Shape shape = SMALL_STRINGS;
     fill(shape);
 
-    write(
-        () -> {
-          int changes = 0;
-          while (send(shape, shape.change(), changes)) {
-            changes++;
-          }
-        });
+    write(() -> {
+      int changes = 0;
+      while (send(shape, shape.change(), changes)) {
+        changes++;
+      }
+    });
 
     assertThat(client.send("SET k v")).isEqualTo("+OK");
     assertThat(local.engine.snapshotLimiter().bytes()).isZero();

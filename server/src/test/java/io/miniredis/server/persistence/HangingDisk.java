@@ -12,13 +12,12 @@ final class HangingDisk extends CrashingDisk {
 
   /** Blocks the operations of threads whose names have this prefix, until they are released. */
   void stickFor(String threads) {
-    hook(
-        () -> {
-          if (Thread.currentThread().getName().startsWith(threads)) {
-            reached.countDown();
-            await(released);
-          }
-        });
+    hook(() -> {
+      if (Thread.currentThread().getName().startsWith(threads)) {
+        reached.countDown();
+        await(released);
+      }
+    });
   }
 
   /** Waits until a thread is blocked. */

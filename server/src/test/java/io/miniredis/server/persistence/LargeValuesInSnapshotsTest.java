@@ -207,12 +207,11 @@ class LargeValuesInSnapshotsTest {
     fill(SIZE);
     String digest = send("DEBUG DIGEST");
     byte[] snapshot =
-        write(
-            () -> {
-              for (int i = random.nextInt(2 * changes); i > 0; i--) {
-                change(random);
-              }
-            });
+        write(() -> {
+          for (int i = random.nextInt(2 * changes); i > 0; i--) {
+            change(random);
+          }
+        });
     assertHolds(snapshot, digest);
     String now = send("DEBUG DIGEST");
     assertHolds(write(() -> {}), now);

@@ -202,17 +202,16 @@ class SaveAndLoadTest {
     int port = FreePorts.next();
     Thread loading =
         Thread.ofPlatform()
-            .start(
-                () ->
-                    start(
-                        "port",
-                        Integer.toString(port),
-                        "appendonly",
-                        appendOnly,
-                        "key-load-delay",
-                        "20000",
-                        "enable-protected-configs",
-                        "yes"));
+            .start(() ->
+                start(
+                    "port",
+                    Integer.toString(port),
+                    "appendonly",
+                    appendOnly,
+                    "key-load-delay",
+                    "20000",
+                    "enable-protected-configs",
+                    "yes"));
     try (TestClient client = connect(port)) {
       assertThat(client.send("GET", "key1"))
           .isEqualTo("-LOADING Redis is loading the dataset in memory");

@@ -104,12 +104,11 @@ class ShutdownSaveTest {
     persistence.start();
     local.client().send("SET a 1");
     disk.stickFor("mini-redis-end");
-    start(
-        () -> {
-          disk.awaitStuck();
-          disk.release();
-          return true;
-        });
+    start(() -> {
+      disk.awaitStuck();
+      disk.release();
+      return true;
+    });
 
     Thread.currentThread().interrupt();
     boolean whole = persistence.end();

@@ -202,23 +202,22 @@ class QueueChaosTest {
    * Delivers the replies to served clients, which are the first of each line: all, or some of them.
    */
   private void receive(boolean all) {
-    lines.forEach(
-        (name, line) -> {
-          boolean waiting = false;
-          for (Client client : List.copyOf(line)) {
-            if (!client.hasAnswer()) {
-              waiting = true;
-            } else if (all || random.nextInt(3) == 0) {
-              String reply = client.receive();
-              assertThat(waiting && !reply.equals("nil") && !name.equals("both"))
-                  .as("seed %s: %s, passed in %s", seed, reply, name)
-                  .isFalse();
-              received(client, reply);
-              client.goes();
-              line.remove(client);
-            }
-          }
-        });
+    lines.forEach((name, line) -> {
+      boolean waiting = false;
+      for (Client client : List.copyOf(line)) {
+        if (!client.hasAnswer()) {
+          waiting = true;
+        } else if (all || random.nextInt(3) == 0) {
+          String reply = client.receive();
+          assertThat(waiting && !reply.equals("nil") && !name.equals("both"))
+              .as("seed %s: %s, passed in %s", seed, reply, name)
+              .isFalse();
+          received(client, reply);
+          client.goes();
+          line.remove(client);
+        }
+      }
+    });
   }
 
   private void drain() {

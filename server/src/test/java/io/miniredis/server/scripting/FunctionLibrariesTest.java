@@ -180,14 +180,13 @@ class FunctionLibrariesTest {
   @Tag("slow")
   void failedLibrariesAreReleased() {
     for (int i = 0; i < 100; i++) {
-      assertThatThrownBy(
-              () ->
-                  libraries.load(
-                      Slice.of(
-                          "#!lua name=x\nlocal s = ('x'):rep(1e6)"
-                              + " redis.register_function('f', function() return s end) nosuch()"),
-                      false,
-                      true))
+      assertThatThrownBy(() ->
+              libraries.load(
+                  Slice.of(
+                      "#!lua name=x\nlocal s = ('x'):rep(1e6)"
+                          + " redis.register_function('f', function() return s end) nosuch()"),
+                  false,
+                  true))
           .hasMessageContaining("nonexistent global variable 'nosuch'");
     }
     rt.enter(environment);
@@ -196,19 +195,13 @@ class FunctionLibrariesTest {
 
   @Test
   void loadingIsLimitedToo() {
-    assertThatThrownBy(
-            () ->
-                libraries.load(
-                    Slice.of("#!lua name=x\nlocal s = 'x' while true do s = s .. s end"),
-                    false,
-                    false))
+    assertThatThrownBy(() ->
+            libraries.load(
+                Slice.of("#!lua name=x\nlocal s = 'x' while true do s = s .. s end"), false, false))
         .hasMessageContaining("not enough memory");
-    assertThatThrownBy(
-            () ->
-                libraries.load(
-                    Slice.of("#!lua name=x\nlocal function f() return f() + 1 end f()"),
-                    false,
-                    false))
+    assertThatThrownBy(() ->
+            libraries.load(
+                Slice.of("#!lua name=x\nlocal function f() return f() + 1 end f()"), false, false))
         .hasMessageContaining("stack overflow");
     String deep = "(".repeat(10_000);
     assertThatThrownBy(() -> libraries.load(Slice.of("#!lua name=x\nreturn " + deep), false, false))

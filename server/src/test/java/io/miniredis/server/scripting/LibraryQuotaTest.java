@@ -63,13 +63,12 @@ class LibraryQuotaTest {
       })
   void endlessCallsAreStopped(String program) {
     int[] asked = {0};
-    rt.watch(
-        () -> {
-          if (asked[0]++ > 20) {
-            throw new LuaState.Stopped("enough");
-          }
-          return 10_000;
-        });
+    rt.watch(() -> {
+      if (asked[0]++ > 20) {
+        throw new LuaState.Stopped("enough");
+      }
+      return 10_000;
+    });
     assertThatThrownBy(() -> run(program)).isInstanceOf(LuaState.Stopped.class);
     rt.unwatch();
     assertThat(run("return 1")).isEqualTo(1.0);

@@ -260,12 +260,10 @@ class ShutdownSequenceTest {
       // In one write: closing a socket with unread input discards unsent data.
       client.writeRaw(TestClient.encode("GET", "large").repeat(20));
       CompletableFuture<Void> ended =
-          CompletableFuture.runAsync(
-              () -> {
-                Await.until(
-                    "it answers", () -> EngineAccess.of(server).stats().outputBytes.sum() > 9);
-                server.close();
-              });
+          CompletableFuture.runAsync(() -> {
+            Await.until("it answers", () -> EngineAccess.of(server).stats().outputBytes.sum() > 9);
+            server.close();
+          });
       int whole = 0;
       while (client.read().equals(value)) {
         whole++;

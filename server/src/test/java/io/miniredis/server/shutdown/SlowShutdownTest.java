@@ -100,12 +100,11 @@ class SlowShutdownTest {
     Thread closing = Thread.currentThread();
     Thread slow =
         Thread.ofPlatform()
-            .start(
-                () -> {
-                  Await.latch(saving);
-                  closing.interrupt();
-                  released.countDown();
-                });
+            .start(() -> {
+              Await.latch(saving);
+              closing.interrupt();
+              released.countDown();
+            });
     closing.interrupt();
     server.close();
 

@@ -50,13 +50,12 @@ public final class ConcurrentClients {
   public ConcurrentClients work(int threads, int times, Task task) {
     for (int i = 0; i < threads; i++) {
       workers.add(
-          thread(
-              (client, random) -> {
-                for (int n = 0; n < times && !over.get(); n++) {
-                  task.run(client, random);
-                  progressNanos = System.nanoTime();
-                }
-              }));
+          thread((client, random) -> {
+            for (int n = 0; n < times && !over.get(); n++) {
+              task.run(client, random);
+              progressNanos = System.nanoTime();
+            }
+          }));
     }
     return this;
   }
@@ -65,12 +64,11 @@ public final class ConcurrentClients {
   public ConcurrentClients watch(int threads, Task task) {
     for (int i = 0; i < threads; i++) {
       watchers.add(
-          thread(
-              (client, random) -> {
-                do {
-                  task.run(client, random);
-                } while (!over.get());
-              }));
+          thread((client, random) -> {
+            do {
+              task.run(client, random);
+            } while (!over.get());
+          }));
     }
     return this;
   }

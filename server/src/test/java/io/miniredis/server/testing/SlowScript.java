@@ -28,12 +28,11 @@ public final class SlowScript implements AutoCloseable {
     CountDownLatch running = new CountDownLatch(1);
     engine
         .busy()
-        .abortWhen(
-            () -> {
-              running.countDown();
-              Await.latch(released);
-              return false;
-            });
+        .abortWhen(() -> {
+          running.countDown();
+          Await.latch(released);
+          return false;
+        });
     client.send("MULTI");
     first.forEach(client::pipeline);
     client.send("EVAL", "for i = 1, 300000 do end return 0", "0");

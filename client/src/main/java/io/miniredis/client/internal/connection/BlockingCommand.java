@@ -300,14 +300,13 @@ public final class BlockingCommand<R> implements Request.Sender {
 
   private void askForReply(BlockingConnection used) {
     used.unblock()
-        .whenComplete(
-            (count, problem) -> {
-              if (problem == null && count.isEmpty()) {
-                closeIfOverdue(used);
-              } else {
-                awaitReplyBriefly();
-              }
-            });
+        .whenComplete((count, problem) -> {
+          if (problem == null && count.isEmpty()) {
+            closeIfOverdue(used);
+          } else {
+            awaitReplyBriefly();
+          }
+        });
   }
 
   private void closeIfOverdue(BlockingConnection used) {

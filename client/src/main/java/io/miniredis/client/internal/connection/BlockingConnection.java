@@ -38,11 +38,10 @@ record BlockingConnection(
             Request.arguments().add("UNBLOCK").add(id),
             false,
             count -> OptionalLong.of(Replies.number(count)));
-    return sameServer.thenCompose(
-        same ->
-            same && shared.dispatchInEpoch(epoch, request)
-                ? request.result
-                : CompletableFuture.completedFuture(OptionalLong.empty()));
+    return sameServer.thenCompose(same ->
+        same && shared.dispatchInEpoch(epoch, request)
+            ? request.result
+            : CompletableFuture.completedFuture(OptionalLong.empty()));
   }
 
   void send(Request<?> request, Request.Sender sender) {

@@ -152,13 +152,12 @@ final class BlockingConnectionPool {
     Runnable stopTimer =
         connector.delayedExecutor().after(IDENTIFY_NANOS, () -> connector.close(connection));
     request.sendOnceOn(connection);
-    return request.result.whenComplete(
-        (established, problem) -> {
-          stopTimer.run();
-          if (problem != null) {
-            connector.close(connection);
-          }
-        });
+    return request.result.whenComplete((established, problem) -> {
+      stopTimer.run();
+      if (problem != null) {
+        connector.close(connection);
+      }
+    });
   }
 
   /**

@@ -67,14 +67,13 @@ final class ConnectionRace<C> {
     }
     attempt
         .apply(number)
-        .whenComplete(
-            (connection, problem) -> {
-              if (problem != null) {
-                onAttemptFailed(Futures.cause(problem));
-              } else if (!winner.complete(connection)) {
-                close.accept(connection);
-              }
-            });
+        .whenComplete((connection, problem) -> {
+          if (problem != null) {
+            onAttemptFailed(Futures.cause(problem));
+          } else if (!winner.complete(connection)) {
+            close.accept(connection);
+          }
+        });
   }
 
   private void onAttemptFailed(Throwable problem) {

@@ -67,12 +67,10 @@ public final class Connections {
    */
   private static boolean isAboutCertificate(Throwable problem) {
     return ErrorText.chain(problem).stream()
-        .anyMatch(
-            each ->
-                each instanceof CertificateException
-                    || (each instanceof SSLException
-                        && String.valueOf(each.getMessage())
-                            .matches(".*(certificate|unknown_ca).*")));
+        .anyMatch(each ->
+            each instanceof CertificateException
+                || (each instanceof SSLException
+                    && String.valueOf(each.getMessage()).matches(".*(certificate|unknown_ca).*")));
   }
 
   /** Sends the commands that do not block. */

@@ -171,29 +171,26 @@ final class Connector implements AutoCloseable {
         delayedExecutor.after(
             replyTimeoutNanos(),
             () -> handshake.fail.accept(new RedisConnectionException(node + " does not answer")));
-    result.whenComplete(
-        (connection, problem) -> {
-          opening.remove(handshake);
-          stopTimer.run();
-        });
+    result.whenComplete((connection, problem) -> {
+      opening.remove(handshake);
+      stopTimer.run();
+    });
     try {
       addresses
           .of(uri, seeds)
-          .thenAccept(
-              all ->
-                  new ConnectionRace<>(
-                          result,
-                          delayedExecutor,
-                          all.size(),
-                          forLookup ? all.size() + SPARE_ATTEMPTS : Integer.MAX_VALUE,
-                          attempts(uri, all, forLookup),
-                          this::close)
-                      .startNext())
-          .exceptionally(
-              problem -> {
-                result.completeExceptionally(Futures.cause(problem));
-                return null;
-              });
+          .thenAccept(all ->
+              new ConnectionRace<>(
+                      result,
+                      delayedExecutor,
+                      all.size(),
+                      forLookup ? all.size() + SPARE_ATTEMPTS : Integer.MAX_VALUE,
+                      attempts(uri, all, forLookup),
+                      this::close)
+                  .startNext())
+          .exceptionally(problem -> {
+            result.completeExceptionally(Futures.cause(problem));
+            return null;
+          });
     } catch (RuntimeException e) {
       result.completeExceptionally(e);
     }
@@ -232,15 +229,14 @@ final class Connector implements AutoCloseable {
           .connectAsync(ByteArrayCodec.INSTANCE, address)
           .toCompletableFuture()
           .exceptionallyCompose(problem -> CompletableFuture.failedFuture(withoutPassword(problem)))
-          .thenApply(
-              connection -> {
-                open.put(connection, Node.of(address));
-                addresses.onConnected(address);
-                if (!forLookup) {
-                  reached = true;
-                }
-                return connection;
-              });
+          .thenApply(connection -> {
+            open.put(connection, Node.of(address));
+            addresses.onConnected(address);
+            if (!forLookup) {
+              reached = true;
+            }
+            return connection;
+          });
     } catch (RuntimeException e) {
       return CompletableFuture.failedFuture(e);
     }
@@ -286,12 +282,11 @@ final class Connector implements AutoCloseable {
         handshake.fail.accept(new RedisConnectionException(node + " is not a master"));
       }
     }
-    open.forEach(
-        (connection, to) -> {
-          if (to.equals(node)) {
-            close(connection);
-          }
-        });
+    open.forEach((connection, to) -> {
+      if (to.equals(node)) {
+        close(connection);
+      }
+    });
   }
 
   boolean isClosing() {

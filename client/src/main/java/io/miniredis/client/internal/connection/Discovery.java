@@ -52,27 +52,24 @@ final class Discovery {
     CompletableFuture<?>[] all =
         nodes.stream()
             .map(this::askOne)
-            .map(
-                asked ->
-                    asked.thenAccept(
-                        answer -> {
-                          if (answer.confirmed()) {
-                            first.complete(answer);
-                          } else {
-                            unconfirmed.set(answer);
-                          }
-                        }))
+            .map(asked ->
+                asked.thenAccept(answer -> {
+                  if (answer.confirmed()) {
+                    first.complete(answer);
+                  } else {
+                    unconfirmed.set(answer);
+                  }
+                }))
             .toArray(CompletableFuture<?>[]::new);
     CompletableFuture.allOf(all)
-        .whenComplete(
-            (nothing, problem) -> {
-              Answer answer = unconfirmed.get();
-              if (answer != null) {
-                first.complete(answer);
-              } else if (problem != null) {
-                first.completeExceptionally(problem);
-              }
-            });
+        .whenComplete((nothing, problem) -> {
+          Answer answer = unconfirmed.get();
+          if (answer != null) {
+            first.complete(answer);
+          } else if (problem != null) {
+            first.completeExceptionally(problem);
+          }
+        });
     return first;
   }
 
@@ -92,19 +89,17 @@ final class Discovery {
             seeds.seedUri(sentinel),
             connection ->
                 call(connection, ConnectionCommand.SENTINEL, "get-master-addr-by-name", name))
-        .thenApply(
-            reply -> {
-              if (reply.size() < 2) {
-                throw new QueueException(
-                    "the Sentinel " + sentinel + " does not know the master " + name);
-              }
-              return Answer.of(node(sentinel, reply, 0));
-            })
-        .exceptionallyCompose(
-            problem ->
-                String.valueOf(Futures.cause(problem).getMessage()).startsWith("ERR unknown")
-                    ? askServer(sentinel, true)
-                    : CompletableFuture.failedFuture(problem));
+        .thenApply(reply -> {
+          if (reply.size() < 2) {
+            throw new QueueException(
+                "the Sentinel " + sentinel + " does not know the master " + name);
+          }
+          return Answer.of(node(sentinel, reply, 0));
+        })
+        .exceptionallyCompose(problem ->
+            String.valueOf(Futures.cause(problem).getMessage()).startsWith("ERR unknown")
+                ? askServer(sentinel, true)
+                : CompletableFuture.failedFuture(problem));
   }
 
   private CompletableFuture<Answer> askServer(Node node, boolean followsReplica) {
@@ -112,24 +107,23 @@ final class Discovery {
         seeds.dataUri(node),
         connection ->
             call(connection, ConnectionCommand.HELLO)
-                .thenCompose(
-                    reply -> {
-                      Fields hello = new Fields(reply);
-                      if (hello.text("mode").equals("cluster")) {
-                        return call(connection, ConnectionCommand.CLUSTER, "SLOTS")
-                            .thenApply(ranges -> slots(node, ranges))
-                            .exceptionally(denied -> Answer.of(node));
-                      }
-                      if (hello.text("role").equals("master")) {
-                        return CompletableFuture.completedFuture(Answer.of(node));
-                      }
-                      Answer replica = new Answer(node, null, Set.of(), false);
-                      return followsReplica
-                          ? call(connection, ConnectionCommand.ROLE)
-                              .thenCompose(role -> askServer(node(node, role, 1), false))
-                              .exceptionally(unknown -> replica)
-                          : CompletableFuture.completedFuture(replica);
-                    }));
+                .thenCompose(reply -> {
+                  Fields hello = new Fields(reply);
+                  if (hello.text("mode").equals("cluster")) {
+                    return call(connection, ConnectionCommand.CLUSTER, "SLOTS")
+                        .thenApply(ranges -> slots(node, ranges))
+                        .exceptionally(denied -> Answer.of(node));
+                  }
+                  if (hello.text("role").equals("master")) {
+                    return CompletableFuture.completedFuture(Answer.of(node));
+                  }
+                  Answer replica = new Answer(node, null, Set.of(), false);
+                  return followsReplica
+                      ? call(connection, ConnectionCommand.ROLE)
+                          .thenCompose(role -> askServer(node(node, role, 1), false))
+                          .exceptionally(unknown -> replica)
+                      : CompletableFuture.completedFuture(replica);
+                }));
   }
 
   private static Answer slots(Node asked, List<@Nullable Object> ranges) {
@@ -164,19 +158,17 @@ final class Discovery {
       Function<StatefulRedisConnection<byte[], byte[]>, CompletableFuture<R>> questions) {
     return connector
         .connectForLookup(uri)
-        .thenCompose(
-            connection -> {
-              Runnable close = () -> connector.close(connection);
-              Runnable stopTimer =
-                  connector.delayedExecutor().after(connector.replyTimeoutNanos(), close);
-              return questions
-                  .apply(connection)
-                  .whenComplete(
-                      (answer, problem) -> {
-                        stopTimer.run();
-                        close.run();
-                      });
-            });
+        .thenCompose(connection -> {
+          Runnable close = () -> connector.close(connection);
+          Runnable stopTimer =
+              connector.delayedExecutor().after(connector.replyTimeoutNanos(), close);
+          return questions
+              .apply(connection)
+              .whenComplete((answer, problem) -> {
+                stopTimer.run();
+                close.run();
+              });
+        });
   }
 
   private static CompletableFuture<List<@Nullable Object>> call(

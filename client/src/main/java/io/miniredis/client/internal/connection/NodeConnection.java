@@ -265,14 +265,13 @@ final class NodeConnection implements Request.Sender {
     connecting = true;
     connector
         .connect(node)
-        .whenComplete(
-            (established, problem) -> {
-              if (problem == null) {
-                onConnected(established);
-              } else {
-                onConnectFailed(Futures.cause(problem));
-              }
-            });
+        .whenComplete((established, problem) -> {
+          if (problem == null) {
+            onConnected(established);
+          } else {
+            onConnectFailed(Futures.cause(problem));
+          }
+        });
   }
 
   private void onConnected(StatefulRedisConnection<byte[], byte[]> established) {
@@ -382,9 +381,8 @@ final class NodeConnection implements Request.Sender {
     StatefulRedisConnection<byte[], byte[]> silent;
     lock.lock();
     try {
-      waiting.removeIf(
-          request ->
-              now - request.deadline >= 0 && expired.add(request) && !request.retryUntilAnswered);
+      waiting.removeIf(request ->
+          now - request.deadline >= 0 && expired.add(request) && !request.retryUntilAnswered);
       reason = expired.isEmpty() ? "" : whyNotConnected();
       hasFailed = connectFailure != null;
       forgetOldError();

@@ -164,11 +164,10 @@ final class Topology {
     return connector
         .delayedExecutor()
         .orTimeout(discovery.ask(Set.of(master)), MASTER_TIMEOUT_NANOS)
-        .handle(
-            (answer, problem) ->
-                problem == null && answer.confirmed()
-                    ? CompletableFuture.completedFuture(answer)
-                    : discovery.ask(candidates()))
+        .handle((answer, problem) ->
+            problem == null && answer.confirmed()
+                ? CompletableFuture.completedFuture(answer)
+                : discovery.ask(candidates()))
         .thenCompose(answer -> answer);
   }
 

@@ -123,22 +123,20 @@ public final class ClientState {
     (getsClosed
             ? CompletableFuture.<List<RawJob>>failedFuture(closed())
             : connections.router().send(get))
-        .thenCompose(
-            jobs -> {
-              if (getsClosed && !jobs.stream().allMatch(RawJob::isAtMostOnce)) {
-                taken.completeExceptionally(closed());
-              }
-              return taken.complete(jobs)
-                  ? CompletableFuture.<Void>completedFuture(null)
-                  : PendingGets.release(connections.router(), jobs);
-            })
-        .whenComplete(
-            (nothing, problem) -> {
-              if (problem != null) {
-                taken.completeExceptionally(Futures.cause(problem));
-              }
-              over.complete(null);
-            });
+        .thenCompose(jobs -> {
+          if (getsClosed && !jobs.stream().allMatch(RawJob::isAtMostOnce)) {
+            taken.completeExceptionally(closed());
+          }
+          return taken.complete(jobs)
+              ? CompletableFuture.<Void>completedFuture(null)
+              : PendingGets.release(connections.router(), jobs);
+        })
+        .whenComplete((nothing, problem) -> {
+          if (problem != null) {
+            taken.completeExceptionally(Futures.cause(problem));
+          }
+          over.complete(null);
+        });
     return taken;
   }
 

@@ -40,11 +40,10 @@ public final class Declarations {
         List.of(added),
         (older, newest) -> Stream.concat(newest.stream(), older.stream()).toList());
     Runnable stopChecks = checks.add(added::reconcile);
-    added.onClose(
-        () -> {
-          stopChecks.run();
-          byQueue.computeIfPresent(queue, (name, all) -> without(all, added));
-        });
+    added.onClose(() -> {
+      stopChecks.run();
+      byQueue.computeIfPresent(queue, (name, all) -> without(all, added));
+    });
     added.reconcile();
     return added;
   }

@@ -120,11 +120,10 @@ public final class DefaultAsyncQueue<T> implements AsyncQueue<T> {
     return toVoid(
         router
             .send(QueueCommands.alter(key, options))
-            .exceptionallyCompose(
-                problem ->
-                    Futures.cause(problem) instanceof NoSuchQueueException
-                        ? router.send(QueueCommands.create(key, options))
-                        : CompletableFuture.failedFuture(problem)));
+            .exceptionallyCompose(problem ->
+                Futures.cause(problem) instanceof NoSuchQueueException
+                    ? router.send(QueueCommands.create(key, options))
+                    : CompletableFuture.failedFuture(problem)));
   }
 
   @Override
@@ -335,29 +334,27 @@ public final class DefaultAsyncQueue<T> implements AsyncQueue<T> {
   private <R> CompletableFuture<R> decodeOrRelease(
       CompletableFuture<List<RawJob>> raw, Function<List<RawJob>, R> reader) {
     CompletableFuture<R> decoded = new CompletableFuture<>();
-    raw.whenComplete(
-        (jobs, problem) -> {
-          if (problem != null) {
-            decoded.completeExceptionally(Futures.cause(problem));
-            return;
-          }
-          R read;
-          try {
-            read = reader.apply(jobs);
-          } catch (QueueException e) {
-            decoded.completeExceptionally(e);
-            return;
-          }
-          if (!decoded.complete(read)) {
-            PendingGets.release(router, jobs);
-          }
-        });
-    decoded.whenComplete(
-        (read, problem) -> {
-          if (problem != null && !raw.isDone()) {
-            raw.cancel(false);
-          }
-        });
+    raw.whenComplete((jobs, problem) -> {
+      if (problem != null) {
+        decoded.completeExceptionally(Futures.cause(problem));
+        return;
+      }
+      R read;
+      try {
+        read = reader.apply(jobs);
+      } catch (QueueException e) {
+        decoded.completeExceptionally(e);
+        return;
+      }
+      if (!decoded.complete(read)) {
+        PendingGets.release(router, jobs);
+      }
+    });
+    decoded.whenComplete((read, problem) -> {
+      if (problem != null && !raw.isDone()) {
+        raw.cancel(false);
+      }
+    });
     return decoded;
   }
 
@@ -596,13 +593,12 @@ public final class DefaultAsyncQueue<T> implements AsyncQueue<T> {
   private CompletableFuture<Boolean> isFinished() {
     return router
         .send(QueueCommands.info(key).within(LAST_ASK.toNanos()))
-        .handle(
-            (info, problem) -> {
-              if (problem != null && !Replies.hasCode(problem, "NOPERM")) {
-                throw Replies.asQueueException(problem);
-              }
-              return problem == null && info.unfinished() == 0;
-            });
+        .handle((info, problem) -> {
+          if (problem != null && !Replies.hasCode(problem, "NOPERM")) {
+            throw Replies.asQueueException(problem);
+          }
+          return problem == null && info.unfinished() == 0;
+        });
   }
 
   @Override
@@ -611,17 +607,14 @@ public final class DefaultAsyncQueue<T> implements AsyncQueue<T> {
         sendBlocking(QueueCommands.result(key, id, false), timeout, Optional.empty());
     // The wait may not have reached a server, and only a server can say "not finished".
     CompletableFuture<Outcome<R>> result =
-        wait.thenCompose(
-                found ->
-                    found.isPresent()
-                        ? CompletableFuture.completedFuture(found)
-                        : router.send(
-                            QueueCommands.result(key, id, true).within(LAST_ASK.toNanos())))
-            .handle(
-                (found, problem) ->
-                    problem == null
-                        ? outcome(id, codec, found)
-                        : withoutResult(id, Replies.asQueueException(problem)));
+        wait.thenCompose(found ->
+                found.isPresent()
+                    ? CompletableFuture.completedFuture(found)
+                    : router.send(QueueCommands.result(key, id, true).within(LAST_ASK.toNanos())))
+            .handle((found, problem) ->
+                problem == null
+                    ? outcome(id, codec, found)
+                    : withoutResult(id, Replies.asQueueException(problem)));
     result.whenComplete((found, problem) -> wait.cancel(false));
     return result;
   }

@@ -118,18 +118,16 @@ final class DefaultDeclaration implements Declaration {
     }
     return create(options)
         .handle((created, problem) -> problem)
-        .thenCompose(
-            problem ->
-                problem == null || Replies.hasCode(problem, "OOM")
-                    ? send(QueueCommands.alter(key, options))
-                    : CompletableFuture.failedFuture(problem));
+        .thenCompose(problem ->
+            problem == null || Replies.hasCode(problem, "OOM")
+                ? send(QueueCommands.alter(key, options))
+                : CompletableFuture.failedFuture(problem));
   }
 
   private CompletableFuture<?> removeDropped(DefaultQueueDefinition<?> definition) {
     return storedSchedules()
-        .thenCompose(
-            stored ->
-                Futures.allOf(stored.stream().filter(definition::hasDropped).map(this::remove)));
+        .thenCompose(stored ->
+            Futures.allOf(stored.stream().filter(definition::hasDropped).map(this::remove)));
   }
 
   private CompletableFuture<?> remove(String schedule) {
@@ -143,22 +141,21 @@ final class DefaultDeclaration implements Declaration {
   /** Warns once of each declared schedule that is absent although this pass has restored it. */
   private CompletableFuture<Void> warnOfRemoved(List<String> declared) {
     return storedSchedules()
-        .thenAccept(
-            stored -> {
-              for (String schedule : declared) {
-                if (stored.contains(schedule)) {
-                  removed.remove(schedule);
-                } else if (removed.add(schedule)) {
-                  LOG.warn(
-                      "schedule {} of queue {} is declared here, but is gone from the server and"
-                          + " does not run. Q.UNREPEAT removes a schedule, and so does the start of"
-                          + " an instance that does not declare it. If it should run, restart an"
-                          + " instance that does",
-                      schedule,
-                      queue);
-                }
-              }
-            });
+        .thenAccept(stored -> {
+          for (String schedule : declared) {
+            if (stored.contains(schedule)) {
+              removed.remove(schedule);
+            } else if (removed.add(schedule)) {
+              LOG.warn(
+                  "schedule {} of queue {} is declared here, but is gone from the server and"
+                      + " does not run. Q.UNREPEAT removes a schedule, and so does the start of"
+                      + " an instance that does not declare it. If it should run, restart an"
+                      + " instance that does",
+                  schedule,
+                  queue);
+            }
+          }
+        });
   }
 
   private CompletableFuture<List<String>> storedSchedules() {
@@ -218,17 +215,16 @@ final class DefaultDeclaration implements Declaration {
         step.isApplied
             ? step.restore.get().thenAccept(wasMissing -> logRestored(step, wasMissing))
             : step.apply.get();
-    outcome.whenComplete(
-        (nothing, problem) -> {
-          QueueException refused = null;
-          if (problem == null) {
-            step.isApplied = true;
-            step.hasWarned = false;
-          } else {
-            refused = onFailure(step, Replies.asQueueException(problem));
-          }
-          run(index + 1, firstError == null ? refused : firstError, done);
-        });
+    outcome.whenComplete((nothing, problem) -> {
+      QueueException refused = null;
+      if (problem == null) {
+        step.isApplied = true;
+        step.hasWarned = false;
+      } else {
+        refused = onFailure(step, Replies.asQueueException(problem));
+      }
+      run(index + 1, firstError == null ? refused : firstError, done);
+    });
   }
 
   private static void logRestored(Step step, boolean wasMissing) {

@@ -275,13 +275,11 @@ public final class DefaultPut implements FrameworkPut {
     if (options.priority() == null) {
       return sent;
     }
-    return sent.exceptionallyCompose(
-        problem ->
-            client
-                .declarations()
-                .restoreForPriority(queue(), problem)
-                .thenCompose(
-                    retry -> retry ? sendOnce() : CompletableFuture.failedFuture(problem)));
+    return sent.exceptionallyCompose(problem ->
+        client
+            .declarations()
+            .restoreForPriority(queue(), problem)
+            .thenCompose(retry -> retry ? sendOnce() : CompletableFuture.failedFuture(problem)));
   }
 
   private CompletableFuture<List<String>> sendOnce() {
@@ -308,11 +306,10 @@ public final class DefaultPut implements FrameworkPut {
     CompletableFuture<List<String>> sent = client().connections().router().send(request(true));
     return runningJob() == null
         ? sent
-        : sent.exceptionallyCompose(
-            problem ->
-                Replies.isGroupLimit(problem) && nameRunningJob()
-                    ? sendNowait()
-                    : CompletableFuture.failedFuture(problem));
+        : sent.exceptionallyCompose(problem ->
+            Replies.isGroupLimit(problem) && nameRunningJob()
+                ? sendNowait()
+                : CompletableFuture.failedFuture(problem));
   }
 
   /** Returns the ID of the job that makes this put into its own job group, or null. */

@@ -159,11 +159,10 @@ final class GroupPuts {
     onAbort(waiting, wait::cancel);
     yieldLater(wait);
     wait.result()
-        .whenComplete(
-            (ids, problem) -> {
-              client.groupWaits.blocking.decrementAndGet();
-              onReply(waiting, ids, problem, Replies.isFull(problem));
-            });
+        .whenComplete((ids, problem) -> {
+          client.groupWaits.blocking.decrementAndGet();
+          onReply(waiting, ids, problem, Replies.isFull(problem));
+        });
   }
 
   /** A polling group could starve, since the server serves blocked producers first. */

@@ -160,15 +160,14 @@ public final class PendingGets {
     }
     started
         .result()
-        .whenComplete(
-            (jobs, problem) -> {
-              if (problem == null) {
-                distribute(jobs).whenComplete((nothing, failure) -> over.complete(null));
-              } else {
-                failAll(problem);
-                over.complete(null);
-              }
-            });
+        .whenComplete((jobs, problem) -> {
+          if (problem == null) {
+            distribute(jobs).whenComplete((nothing, failure) -> over.complete(null));
+          } else {
+            failAll(problem);
+            over.complete(null);
+          }
+        });
   }
 
   private BlockingCommand<List<RawJob>> startGet() {
@@ -225,13 +224,11 @@ public final class PendingGets {
 
   private static Request<String> loggedRelease(RawJob job) {
     Request<String> request = Acknowledgements.release(job);
-    request.result.whenComplete(
-        (where, problem) -> {
-          if (problem != null) {
-            LOG.debug(
-                "job {} could not be released: {}", LogText.escape(job.id()), problem.toString());
-          }
-        });
+    request.result.whenComplete((where, problem) -> {
+      if (problem != null) {
+        LOG.debug("job {} could not be released: {}", LogText.escape(job.id()), problem.toString());
+      }
+    });
     return request;
   }
 

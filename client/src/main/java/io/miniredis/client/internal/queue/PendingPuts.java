@@ -127,14 +127,13 @@ final class PendingPuts {
     connections
         .router()
         .send(putter.put.request(true))
-        .whenComplete(
-            (answer, problem) -> {
-              if (isQueueFull(problem)) {
-                block(putter);
-              } else {
-                onBlockingReply(putter, answer, problem);
-              }
-            });
+        .whenComplete((answer, problem) -> {
+          if (isQueueFull(problem)) {
+            block(putter);
+          } else {
+            onBlockingReply(putter, answer, problem);
+          }
+        });
   }
 
   private void block(WaitingPut putter) {
@@ -155,11 +154,10 @@ final class PendingPuts {
     }
     started
         .result()
-        .whenComplete(
-            (answer, problem) -> {
-              Throwable refusal = Replies.isFull(problem) ? groupFull.get() : null;
-              onBlockingReply(putter, answer, refusal == null ? problem : refusal);
-            });
+        .whenComplete((answer, problem) -> {
+          Throwable refusal = Replies.isFull(problem) ? groupFull.get() : null;
+          onBlockingReply(putter, answer, refusal == null ? problem : refusal);
+        });
   }
 
   /** Unblocks a put whose job group has filled up meanwhile, which the server does not report. */
@@ -177,15 +175,14 @@ final class PendingPuts {
           connections
               .router()
               .send(put.roomCheck())
-              .whenComplete(
-                  (room, problem) -> {
-                    if (Replies.isGroupLimit(problem)) {
-                      groupFull.set(problem);
-                      blocked.cancel();
-                    } else {
-                      watchGroup(put, blocked, groupFull);
-                    }
-                  });
+              .whenComplete((room, problem) -> {
+                if (Replies.isGroupLimit(problem)) {
+                  groupFull.set(problem);
+                  blocked.cancel();
+                } else {
+                  watchGroup(put, blocked, groupFull);
+                }
+              });
         };
     connections.timer().after(GROUP_CHECK_NANOS, check);
   }

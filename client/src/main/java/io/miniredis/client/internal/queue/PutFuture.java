@@ -33,14 +33,13 @@ final class PutFuture<R> extends CompletableFuture<R> {
    */
   void follow(CompletableFuture<List<String>> put, Function<List<String>, R> result) {
     put.thenApply(result)
-        .whenComplete(
-            (answer, problem) -> {
-              if (problem == null) {
-                complete(answer);
-              } else {
-                completeExceptionally(Futures.cause(problem));
-              }
-            });
+        .whenComplete((answer, problem) -> {
+          if (problem == null) {
+            complete(answer);
+          } else {
+            completeExceptionally(Futures.cause(problem));
+          }
+        });
   }
 
   /** Returns the ID of the job that was put, or that was there already. */

@@ -178,20 +178,18 @@ public final class PutProbes {
   }
 
   private void send(Kind kind, Probe probe) {
-    probe.request.onRetry(
-        () -> {
-          probe.request.forgetLostAttempts();
-          if (System.nanoTime() - probe.lastUse > MAX_UNUSED_NANOS) {
-            probe.request.abandon(Replies.timedOut("the server has accepted no put for a minute"));
-          }
-        });
+    probe.request.onRetry(() -> {
+      probe.request.forgetLostAttempts();
+      if (System.nanoTime() - probe.lastUse > MAX_UNUSED_NANOS) {
+        probe.request.abandon(Replies.timedOut("the server has accepted no put for a minute"));
+      }
+    });
     connections
         .router()
         .send(probe.request)
-        .whenComplete(
-            (accepted, problem) -> {
-              probes.remove(kind);
-              probe.outcome.complete(problem == null ? null : Replies.asQueueException(problem));
-            });
+        .whenComplete((accepted, problem) -> {
+          probes.remove(kind);
+          probe.outcome.complete(problem == null ? null : Replies.asQueueException(problem));
+        });
   }
 }

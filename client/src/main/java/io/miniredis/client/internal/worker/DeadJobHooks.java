@@ -69,11 +69,10 @@ final class DeadJobHooks {
             .thenApply(isDead -> isDead ? Optional.of(hookFor.apply(failure)) : Optional.empty());
     return due.replace(job, hook) != null
         ? died
-        : hook.thenCompose(
-            body ->
-                body.isEmpty()
-                    ? CompletableFuture.completedFuture(null)
-                    : runInNewThread(job, body.get()));
+        : hook.thenCompose(body ->
+            body.isEmpty()
+                ? CompletableFuture.completedFuture(null)
+                : runInNewThread(job, body.get()));
   }
 
   private CompletableFuture<Void> runInNewThread(LeasedJob job, JobRunner.Body hook) {

@@ -57,21 +57,19 @@ final class Fetcher {
       pendingGets.unblock();
     }
     reply
-        .handle(
-            (jobs, problem) -> {
-              if (problem != null && fetch.count() > 0 && !isCancelled(fetch)) {
-                onFailure(Futures.cause(problem));
-              } else { // the next regular fetch reports a lasting problem
-                lastError = null;
-                arrived.accept(problem == null ? jobs : List.of());
-              }
-              return null;
-            })
-        .exceptionally(
-            error -> {
-              LOG.error("fetching from {} has failed unexpectedly", names, Futures.cause(error));
-              return null;
-            });
+        .handle((jobs, problem) -> {
+          if (problem != null && fetch.count() > 0 && !isCancelled(fetch)) {
+            onFailure(Futures.cause(problem));
+          } else { // the next regular fetch reports a lasting problem
+            lastError = null;
+            arrived.accept(problem == null ? jobs : List.of());
+          }
+          return null;
+        })
+        .exceptionally(error -> {
+          LOG.error("fetching from {} has failed unexpectedly", names, Futures.cause(error));
+          return null;
+        });
   }
 
   /** Ends a fetch soon, even if another thread has not sent it yet. */

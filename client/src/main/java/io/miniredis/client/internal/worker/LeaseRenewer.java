@@ -37,17 +37,15 @@ final class LeaseRenewer {
     Request<Long> request =
         Acknowledgements.extend(
             job.raw.key(), job.raw.id(), job.raw.delivery(), job.raw.leaseMillis());
-    request.result.whenComplete(
-        (millis, problem) -> {
-          if (problem == null) {
-            events.send(
-                state -> state.onRenewed(job, sentAt, TimeUnit.MILLISECONDS.toNanos(millis)));
-          } else if (problem instanceof NotLeasedException) {
-            events.send(state -> state.onLeaseLost(job));
-          } else {
-            events.send(state -> state.onRenewalFailed(job));
-          }
-        });
+    request.result.whenComplete((millis, problem) -> {
+      if (problem == null) {
+        events.send(state -> state.onRenewed(job, sentAt, TimeUnit.MILLISECONDS.toNanos(millis)));
+      } else if (problem instanceof NotLeasedException) {
+        events.send(state -> state.onLeaseLost(job));
+      } else {
+        events.send(state -> state.onRenewalFailed(job));
+      }
+    });
     return request;
   }
 
@@ -66,17 +64,16 @@ final class LeaseRenewer {
     }
     return router
         .send(new Request<>(CommandName.CHECK, arguments, true, Replies::texts))
-        .thenAccept(
-            states -> {
-              for (int i = 0; i < states.size(); i++) {
-                LeasedJob job = ofOneQueue.get(i);
-                if (states.get(i).equals("lost")) {
-                  events.send(state -> state.onLeaseLost(job));
-                } else if (states.get(i).equals("overtime")) {
-                  events.send(state -> state.onOvertime(job));
-                }
-              }
-            });
+        .thenAccept(states -> {
+          for (int i = 0; i < states.size(); i++) {
+            LeasedJob job = ofOneQueue.get(i);
+            if (states.get(i).equals("lost")) {
+              events.send(state -> state.onLeaseLost(job));
+            } else if (states.get(i).equals("overtime")) {
+              events.send(state -> state.onOvertime(job));
+            }
+          }
+        });
   }
 
   /** Aborts a job whose lease is lost, and logs the reason. */

@@ -113,11 +113,10 @@ final class OutcomeReporter {
 
   private void track(List<LeasedJob> jobs, CompletableFuture<?> lastReply) {
     long sentAt = System.nanoTime();
-    lastReply.whenComplete(
-        (reply, problem) -> {
-          replyNanos = System.nanoTime() - sentAt;
-          events.send(state -> state.onReported(jobs));
-        });
+    lastReply.whenComplete((reply, problem) -> {
+      replyNanos = System.nanoTime() - sentAt;
+      events.send(state -> state.onReported(jobs));
+    });
   }
 
   /** How long the server has taken to answer the latest outcome; 0 before the first. */
@@ -174,11 +173,10 @@ final class OutcomeReporter {
     return orElse(
         sender
             .send(job, request)
-            .thenCompose(
-                state ->
-                    state.equals("leased") // its children have ended meanwhile
-                        ? sendFail(job, Acknowledgements.release(job.raw))
-                        : NOTHING),
+            .thenCompose(state ->
+                state.equals("leased") // its children have ended meanwhile
+                    ? sendFail(job, Acknowledgements.release(job.raw))
+                    : NOTHING),
         problem ->
             isLostReply(problem)
                 ? NOTHING
@@ -229,20 +227,17 @@ final class OutcomeReporter {
     CompletableFuture<Boolean> died =
         request
             .result
-            .exceptionallyCompose(
-                problem ->
-                    isLostReply(problem) ? stateOf(job) : CompletableFuture.failedFuture(problem))
-            .thenApply(
-                state -> {
-                  boolean isDead = state.equals("dead") || state.equals("moved");
-                  if (isDead) {
-                    warnings.alwaysWarn(
-                        job + " is dead after delivery " + job.raw.deliveries() + ": " + summary,
-                        null);
-                    options.listener().died(job);
-                  }
-                  return isDead;
-                });
+            .exceptionallyCompose(problem ->
+                isLostReply(problem) ? stateOf(job) : CompletableFuture.failedFuture(problem))
+            .thenApply(state -> {
+              boolean isDead = state.equals("dead") || state.equals("moved");
+              if (isDead) {
+                warnings.alwaysWarn(
+                    job + " is dead after delivery " + job.raw.deliveries() + ": " + summary, null);
+                options.listener().died(job);
+              }
+              return isDead;
+            });
     sendFail(job, request);
     return hooks.runIf(died, job, failure);
   }
@@ -271,12 +266,11 @@ final class OutcomeReporter {
     String paused = group == null ? "its queue" : "job group " + group;
     router
         .send(request)
-        .whenComplete(
-            (reply, problem) -> {
-              if (problem != null) {
-                warnings.warn(job + " cannot pause " + paused + ": " + problem.getMessage(), null);
-              }
-            });
+        .whenComplete((reply, problem) -> {
+          if (problem != null) {
+            warnings.warn(job + " cannot pause " + paused + ": " + problem.getMessage(), null);
+          }
+        });
     warnings.warn(job + " pauses " + paused + ": " + later.getMessage(), null);
   }
 
@@ -327,12 +321,11 @@ final class OutcomeReporter {
   }
 
   private Request<String> warnIfRefused(LeasedJob job, Request<String> request) {
-    request.result.whenComplete(
-        (state, problem) -> {
-          if (problem != null && !isLostReply(problem)) {
-            warnUnacknowledged(job, problem);
-          }
-        });
+    request.result.whenComplete((state, problem) -> {
+      if (problem != null && !isLostReply(problem)) {
+        warnUnacknowledged(job, problem);
+      }
+    });
     return request;
   }
 

@@ -47,11 +47,10 @@ final class RetryingSender {
    * @param onRetry called on a network thread before each retry
    */
   <R> CompletableFuture<R> send(List<LeasedJob> jobs, Request<R> request, Runnable onRetry) {
-    request.onRetry(
-        () -> {
-          beforeRetry(jobs, request);
-          onRetry.run();
-        });
+    request.onRetry(() -> {
+      beforeRetry(jobs, request);
+      onRetry.run();
+    });
     return router.send(Acknowledgements.untilAnswered(request));
   }
 
@@ -69,21 +68,19 @@ final class RetryingSender {
     }
     boolean isFirst = retrying.put(request, jobs) == null;
     boolean holdsWork = request.command == CommandName.STEP || request.command == CommandName.DONE;
-    events.send(
-        state -> {
-          if (isFirst) {
-            state.onRetrying(jobs);
-          }
-          if (request.waitsForMemory()) {
-            state.onServerFull(holdsWork ? jobs : List.of());
-          }
-        });
+    events.send(state -> {
+      if (isFirst) {
+        state.onRetrying(jobs);
+      }
+      if (request.waitsForMemory()) {
+        state.onServerFull(holdsWork ? jobs : List.of());
+      }
+    });
     if (isFirst) {
-      request.result.whenComplete(
-          (reply, problem) -> {
-            retrying.remove(request);
-            events.send(state -> state.onRetryEnded(jobs));
-          });
+      request.result.whenComplete((reply, problem) -> {
+        retrying.remove(request);
+        events.send(state -> state.onRetryEnded(jobs));
+      });
     }
   }
 

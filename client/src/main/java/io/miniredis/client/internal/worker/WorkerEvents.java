@@ -33,11 +33,10 @@ final class WorkerEvents {
   }
 
   void send(Consumer<WorkerState> event) {
-    ask(
-        locked -> {
-          event.accept(locked);
-          return true;
-        });
+    ask(locked -> {
+      event.accept(locked);
+      return true;
+    });
   }
 
   /** Delivers an event that has an answer. */

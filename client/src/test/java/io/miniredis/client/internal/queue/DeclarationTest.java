@@ -171,11 +171,10 @@ class DeclarationTest {
   @Test
   void aWrongPasswordFailsEvenALazyStart() {
     server.call("CONFIG", "SET", "requirepass", "right");
-    assertThatThrownBy(
-            () ->
-                MiniRedisQueues.builder("redis://wrong@127.0.0.1:" + server.port())
-                    .lazyConnect(true)
-                    .build())
+    assertThatThrownBy(() ->
+            MiniRedisQueues.builder("redis://wrong@127.0.0.1:" + server.port())
+                .lazyConnect(true)
+                .build())
         .isInstanceOf(QueueConnectionException.class)
         .hasMessageContaining("WRONGPASS");
   }

@@ -41,12 +41,10 @@ class DefaultQueueTest {
   @Test
   void onlyThePutsOfAHandlerMayUseTheReserveOfAFullServer() throws Exception {
     List<Boolean> followUps = new CopyOnWriteArrayList<>();
-    queues.interceptPuts(
-        put -> {
-          followUps.add(
-              Requests.argumentsOf(((DefaultPut) put).request(true)).contains("FOLLOWUP"));
-          return put.send();
-        });
+    queues.interceptPuts(put -> {
+      followUps.add(Requests.argumentsOf(((DefaultPut) put).request(true)).contains("FOLLOWUP"));
+      return put.send();
+    });
     queue.put("a");
     Queue<String> next = queues.queue("next", Codec.string());
     try (Worker worker = Worker.builder(queue, job -> next.put("b")).start()) {

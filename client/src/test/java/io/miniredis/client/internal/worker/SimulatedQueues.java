@@ -92,18 +92,17 @@ final class SimulatedQueues {
   private void expire() {
     leased
         .values()
-        .removeIf(
-            job -> {
-              boolean hasExpired = clock.getAsLong() >= job.leaseEnd;
-              if (hasExpired) {
-                expiredLeases += job.leaseEnd < job.limitAt ? 1 : 0;
-                job.lostLeases++;
-                if (job.deliveries < MAX_DELIVERIES) {
-                  ready.add(0, job);
-                }
-              }
-              return hasExpired;
-            });
+        .removeIf(job -> {
+          boolean hasExpired = clock.getAsLong() >= job.leaseEnd;
+          if (hasExpired) {
+            expiredLeases += job.leaseEnd < job.limitAt ? 1 : 0;
+            job.lostLeases++;
+            if (job.deliveries < MAX_DELIVERIES) {
+              ready.add(0, job);
+            }
+          }
+          return hasExpired;
+        });
   }
 
   private Job find(RawJob raw) {

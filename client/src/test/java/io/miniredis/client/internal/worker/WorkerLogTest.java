@@ -134,11 +134,10 @@ class WorkerLogTest {
 
     assertThat(events)
         .hasSize(2)
-        .allSatisfy(
-            event -> {
-              assertThat(event.getMessage()).endsWith(" x\\nforged");
-              assertThat(event.getThrowable()).hasMessageEndingWith("Exception: x\\nforged");
-            });
+        .allSatisfy(event -> {
+          assertThat(event.getMessage()).endsWith(" x\\nforged");
+          assertThat(event.getThrowable()).hasMessageEndingWith("Exception: x\\nforged");
+        });
   }
 
   @Test

@@ -115,16 +115,15 @@ final class WorkerSimulation implements WorkerActions {
     rules = new WorkerRules(options);
     worker = new WorkerState(options, this);
     keepsOrder = isCalm && isAutomatic && options.concurrency() == 1 && timeLimit == MAX_NANOS;
-    log(
-        () ->
-            options
-                + (isCalm ? ", calm" : "")
-                + ", leases of a and b: "
-                + leases.get("a")
-                + " and "
-                + leases.get("b")
-                + " ms, TIMELIMIT "
-                + timeLimit / MS);
+    log(() ->
+        options
+            + (isCalm ? ", calm" : "")
+            + ", leases of a and b: "
+            + leases.get("a")
+            + " and "
+            + leases.get("b")
+            + " ms, TIMELIMIT "
+            + timeLimit / MS);
   }
 
   void run() {
@@ -211,15 +210,14 @@ final class WorkerSimulation implements WorkerActions {
         "pause " + scope + " for " + nanos / MS + " ms",
         state -> state.onPause(queue, group, nanos),
         () -> rules.pausing(queue, group, nanos));
-    command(
-        () -> {
-          server.pause(queue, group, nanos);
-          return () ->
-              send(
-                  "paused " + scope,
-                  state -> state.onPauseAnswered(queue, group),
-                  rules::pauseAnswered);
-        });
+    command(() -> {
+      server.pause(queue, group, nanos);
+      return () ->
+          send(
+              "paused " + scope,
+              state -> state.onPauseAnswered(queue, group),
+              rules::pauseAnswered);
+    });
     if (chance(40)) {
       after(millis(0, 2, 100), () -> resume(queue, chance(80) ? group : "h"));
     }
@@ -228,15 +226,14 @@ final class WorkerSimulation implements WorkerActions {
 
   private void resume(String queue, String group) {
     keepsOrder = false;
-    command(
-        () -> {
-          server.pause(queue, group, 0);
-          return () ->
-              send(
-                  "resumed " + queue + "/" + group,
-                  state -> state.onResumed(queue, group),
-                  () -> rules.resumed(queue, group));
-        });
+    command(() -> {
+      server.pause(queue, group, 0);
+      return () ->
+          send(
+              "resumed " + queue + "/" + group,
+              state -> state.onResumed(queue, group),
+              () -> rules.resumed(queue, group));
+    });
   }
 
   private void retryManyCommands() {
@@ -290,9 +287,8 @@ final class WorkerSimulation implements WorkerActions {
     rules.beforeEvent(now);
     worker.advanceTo(now - millis(0, 0, 1)); // a thread reads the clock before it gets the lock
     R answer = event.apply(worker);
-    log(
-        () ->
-            now / MS + " ms: " + name + " " + subject + ("".equals(answer) ? "" : " -> " + answer));
+    log(() ->
+        now / MS + " ms: " + name + " " + subject + ("".equals(answer) ? "" : " -> " + answer));
     toRules.accept(answer);
     rules.beforeActions();
     worker.decide().forEach(Runnable::run);
@@ -384,26 +380,25 @@ final class WorkerSimulation implements WorkerActions {
     logAction("renew", jobs);
     rules.renew(jobs, sentAt);
     for (LeasedJob job : jobs) {
-      command(
-          () -> {
-            if (isFaulty(15)) {
-              return () ->
-                  send(
-                      "renewal fails",
-                      job,
-                      state -> state.onRenewalFailed(job),
-                      () -> rules.renewalFailed(job));
-            }
-            long granted = server.extend(job.raw);
-            return granted < 0
-                ? () -> loseLease(job)
-                : () ->
-                    send(
-                        "renewed for " + granted / MS + " ms",
-                        job,
-                        state -> state.onRenewed(job, sentAt, granted),
-                        () -> rules.renewed(job, sentAt, granted));
-          });
+      command(() -> {
+        if (isFaulty(15)) {
+          return () ->
+              send(
+                  "renewal fails",
+                  job,
+                  state -> state.onRenewalFailed(job),
+                  () -> rules.renewalFailed(job));
+        }
+        long granted = server.extend(job.raw);
+        return granted < 0
+            ? () -> loseLease(job)
+            : () ->
+                send(
+                    "renewed for " + granted / MS + " ms",
+                    job,
+                    state -> state.onRenewed(job, sentAt, granted),
+                    () -> rules.renewed(job, sentAt, granted));
+      });
     }
   }
 
@@ -415,44 +410,41 @@ final class WorkerSimulation implements WorkerActions {
   public void check(List<LeasedJob> jobs) {
     logAction("check", jobs);
     rules.check(jobs);
-    command(
-        () -> {
-          List<String> replies = jobs.stream().map(job -> server.check(job.raw)).toList();
-          return () -> {
-            for (int i = 0; i < jobs.size(); i++) {
-              LeasedJob job = jobs.get(i);
-              if (replies.get(i).equals("lost")) {
-                loseLease(job);
-              } else if (replies.get(i).equals("overtime")) {
-                send("overtime", job, state -> state.onOvertime(job), () -> rules.overtime(job));
-              }
-            }
-            send("checked", WorkerState::onChecked, rules::checked);
-          };
-        });
+    command(() -> {
+      List<String> replies = jobs.stream().map(job -> server.check(job.raw)).toList();
+      return () -> {
+        for (int i = 0; i < jobs.size(); i++) {
+          LeasedJob job = jobs.get(i);
+          if (replies.get(i).equals("lost")) {
+            loseLease(job);
+          } else if (replies.get(i).equals("overtime")) {
+            send("overtime", job, state -> state.onOvertime(job), () -> rules.overtime(job));
+          }
+        }
+        send("checked", WorkerState::onChecked, rules::checked);
+      };
+    });
   }
 
   @Override
   public void release(List<LeasedJob> jobs) {
     logAction("release", jobs);
     rules.release(jobs);
-    command(
-        () -> {
-          for (int i = jobs.size() - 1; i >= 0; i--) {
-            server.release(jobs.get(i).raw);
-          }
-          return () -> send("released", WorkerState::onReleased, rules::released);
-        });
+    command(() -> {
+      for (int i = jobs.size() - 1; i >= 0; i--) {
+        server.release(jobs.get(i).raw);
+      }
+      return () -> send("released", WorkerState::onReleased, rules::released);
+    });
   }
 
   private void report(List<LeasedJob> jobs, Consumer<RawJob> outcome) {
     Runnable store =
         () ->
-            command(
-                () -> {
-                  jobs.forEach(job -> outcome.accept(job.raw));
-                  return () -> forget(jobs);
-                });
+            command(() -> {
+              jobs.forEach(job -> outcome.accept(job.raw));
+              return () -> forget(jobs);
+            });
     if (isFaulty(10)) {
       after(latency(), () -> retry(jobs, chance(60), store));
     } else {

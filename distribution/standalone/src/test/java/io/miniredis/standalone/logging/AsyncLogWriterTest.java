@@ -68,13 +68,12 @@ class AsyncLogWriterTest {
     List<String> written = new CopyOnWriteArrayList<>();
     boolean[] full = {true};
     AsyncLogWriter writer =
-        to(
-            bytes -> {
-              if (full[0]) {
-                throw new IOException("No space left on device");
-              }
-              written.add(new String(bytes, StandardCharsets.UTF_8));
-            });
+        to(bytes -> {
+          if (full[0]) {
+            throw new IOException("No space left on device");
+          }
+          written.add(new String(bytes, StandardCharsets.UTF_8));
+        });
     writer.enqueue(event("one"));
     writer.enqueue(event("two"));
     writer.flush(LONG);
@@ -97,13 +96,12 @@ class AsyncLogWriterTest {
     List<String> written = new CopyOnWriteArrayList<>();
     boolean[] scarce = {true};
     AsyncLogWriter writer =
-        to(
-            bytes -> {
-              if (scarce[0]) {
-                throw new OutOfMemoryError("Java heap space");
-              }
-              written.add(new String(bytes, StandardCharsets.UTF_8));
-            });
+        to(bytes -> {
+          if (scarce[0]) {
+            throw new OutOfMemoryError("Java heap space");
+          }
+          written.add(new String(bytes, StandardCharsets.UTF_8));
+        });
     writer.enqueue(event("one"));
     writer.flush(LONG);
     assertThat(writer.lost()).isEqualTo(1);
@@ -120,11 +118,10 @@ class AsyncLogWriterTest {
     Semaphore reader = new Semaphore(0);
     List<String> written = new CopyOnWriteArrayList<>();
     AsyncLogWriter writer =
-        to(
-            bytes -> {
-              reader.acquireUninterruptibly();
-              written.add(new String(bytes, StandardCharsets.UTF_8));
-            });
+        to(bytes -> {
+          reader.acquireUninterruptibly();
+          written.add(new String(bytes, StandardCharsets.UTF_8));
+        });
 
     for (int i = 0; i < 100_000; i++) {
       writer.enqueue(event("x"));

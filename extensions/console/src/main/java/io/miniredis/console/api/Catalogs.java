@@ -31,11 +31,10 @@ final class Catalogs {
     String text = inLowerCase(request.parameters().text("text"));
     List<String> names =
         request.client().queueNames(read).stream()
-            .filter(
-                name ->
-                    inLowerCase(name).contains(text)
-                        && permissions.mayRead(name)
-                        && permissions.mayRun(List.of("Q.INFO", name)))
+            .filter(name ->
+                inLowerCase(name).contains(text)
+                    && permissions.mayRead(name)
+                    && permissions.mayRun(List.of("Q.INFO", name)))
             .sorted()
             .toList();
     request

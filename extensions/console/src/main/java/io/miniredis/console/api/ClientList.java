@@ -41,10 +41,9 @@ final class ClientList {
         lines(list)
             .map(ClientList::fields)
             .filter(client -> !ViewAddress.matches(client.getOrDefault("addr", "")))
-            .filter(
-                client ->
-                    TEXTS.stream()
-                        .anyMatch(name -> lower(client.getOrDefault(name, "")).contains(text)))
+            .filter(client ->
+                TEXTS.stream()
+                    .anyMatch(name -> lower(client.getOrDefault(name, "")).contains(text)))
             .map(withRate)
             .sorted(descending(order).thenComparing(descending("tot-cmds")))
             .toList();

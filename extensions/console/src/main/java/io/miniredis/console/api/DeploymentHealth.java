@@ -87,19 +87,18 @@ final class DeploymentHealth {
         .collect(groupingBy(p -> p.title() + p.advice(), LinkedHashMap::new, toList()))
         .values()
         .stream()
-        .map(
-            same ->
-                Map.<String, Object>of(
-                    "kind", same.get(0).kind(),
-                    "critical", same.get(0).isCritical(),
-                    "title", same.get(0).title(),
-                    "advice", same.get(0).advice(),
-                    "nodes",
-                        same.stream()
-                            .map(NodeProblem::node)
-                            .filter(node -> !node.isEmpty())
-                            .sorted()
-                            .toList()))
+        .map(same ->
+            Map.<String, Object>of(
+                "kind", same.get(0).kind(),
+                "critical", same.get(0).isCritical(),
+                "title", same.get(0).title(),
+                "advice", same.get(0).advice(),
+                "nodes",
+                    same.stream()
+                        .map(NodeProblem::node)
+                        .filter(node -> !node.isEmpty())
+                        .sorted()
+                        .toList()))
         .toList();
   }
 

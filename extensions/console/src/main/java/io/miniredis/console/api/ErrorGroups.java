@@ -94,12 +94,11 @@ final class ErrorGroups {
    */
   List<Map<String, Object>> largest() {
     return largest(classes.byName.entrySet().stream(), MAX_LISTED)
-        .map(
-            group ->
-                Map.of(
-                    "error", group.getKey(),
-                    "count", group.getValue(),
-                    "lines", linesOf(group.getKey())))
+        .map(group ->
+            Map.of(
+                "error", group.getKey(),
+                "count", group.getValue(),
+                "lines", linesOf(group.getKey())))
         .toList();
   }
 

@@ -67,11 +67,8 @@ final class SignIns {
   /** Ends the idlest token of the user who has the most, so that nobody can sign out the others. */
   private void endOneToken() {
     Map<String, List<String>> byUser = new HashMap<>();
-    byToken.forEach(
-        (token, signIn) ->
-            byUser
-                .computeIfAbsent(signIn.credentials.user(), user -> new ArrayList<>())
-                .add(token));
+    byToken.forEach((token, signIn) ->
+        byUser.computeIfAbsent(signIn.credentials.user(), user -> new ArrayList<>()).add(token));
     byToken.remove(Collections.max(byUser.values(), Comparator.comparingInt(List::size)).get(0));
   }
 }

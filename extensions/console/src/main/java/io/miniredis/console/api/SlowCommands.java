@@ -24,19 +24,17 @@ final class SlowCommands {
   /** The entries of a reply that the user may observe, without those of the console's views. */
   static List<?> visible(UserRequest request, RespValue log) {
     return log.elements().stream()
-        .filter(
-            entry ->
-                entry.omitted() == 0
-                    && !ViewAddress.matches(entry.get(4).text())
-                    && request.permissions().mayObserve(entry.get(3).texts()))
-        .map(
-            entry ->
-                Map.of(
-                    "time", entry.get(1).number(),
-                    "micros", entry.get(2).number(),
-                    "command", entry.get(3).texts(),
-                    "address", entry.get(4).text(),
-                    "name", entry.get(5).text()))
+        .filter(entry ->
+            entry.omitted() == 0
+                && !ViewAddress.matches(entry.get(4).text())
+                && request.permissions().mayObserve(entry.get(3).texts()))
+        .map(entry ->
+            Map.of(
+                "time", entry.get(1).number(),
+                "micros", entry.get(2).number(),
+                "command", entry.get(3).texts(),
+                "address", entry.get(4).text(),
+                "name", entry.get(5).text()))
         .toList();
   }
 }

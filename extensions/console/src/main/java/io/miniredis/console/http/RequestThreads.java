@@ -112,12 +112,11 @@ public final class RequestThreads implements AutoCloseable {
   }
 
   private static void interruptBefore(long deadline, Map<Thread, Long> times) {
-    times.forEach(
-        (thread, since) -> {
-          if (since - deadline < 0) {
-            thread.interrupt();
-          }
-        });
+    times.forEach((thread, since) -> {
+      if (since - deadline < 0) {
+        thread.interrupt();
+      }
+    });
   }
 
   @Override

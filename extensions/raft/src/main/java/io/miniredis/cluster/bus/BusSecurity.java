@@ -167,12 +167,10 @@ final class BusSecurity implements BusAccess {
     connectionsByHost.merge(host, 1, Integer::sum);
     channel
         .closeFuture()
-        .addListener(
-            closed -> {
-              peers.remove(peer);
-              connectionsByHost.computeIfPresent(
-                  host, (key, count) -> count == 1 ? null : count - 1);
-            });
+        .addListener(closed -> {
+          peers.remove(peer);
+          connectionsByHost.computeIfPresent(host, (key, count) -> count == 1 ? null : count - 1);
+        });
   }
 
   boolean hasPeerAt(InetAddress host) {

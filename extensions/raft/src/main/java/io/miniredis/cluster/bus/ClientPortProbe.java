@@ -38,12 +38,11 @@ final class ClientPortProbe extends ChannelInboundHandlerAdapter {
         .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, TIMEOUT_MILLIS)
         .handler(probe)
         .connect(port, source)
-        .addListener(
-            done -> {
-              if (!done.isSuccess()) {
-                probe.result.completeExceptionally(done.cause());
-              }
-            });
+        .addListener(done -> {
+          if (!done.isSuccess()) {
+            probe.result.completeExceptionally(done.cause());
+          }
+        });
     return probe.result;
   }
 
@@ -57,11 +56,10 @@ final class ClientPortProbe extends ChannelInboundHandlerAdapter {
     var timeout = ctx.executor().schedule(giveUp, TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
     ctx.channel()
         .closeFuture()
-        .addListener(
-            closed -> {
-              timeout.cancel(false);
-              result.complete(true);
-            });
+        .addListener(closed -> {
+          timeout.cancel(false);
+          result.complete(true);
+        });
     ((NioSocketChannel) ctx.channel()).shutdownOutput();
   }
 

@@ -68,14 +68,13 @@ final class InboundLink extends Link {
   @Override
   void receive(Channel channel, long id, ByteBuffer payload) {
     bus.handle(requireNonNull(service), payload)
-        .whenComplete(
-            (response, error) -> {
-              if (error == null) {
-                send(channel, id, response);
-              } else {
-                send(channel, -id, TcpBus.reason(error).getBytes(UTF_8));
-              }
-            });
+        .whenComplete((response, error) -> {
+          if (error == null) {
+            send(channel, id, response);
+          } else {
+            send(channel, -id, TcpBus.reason(error).getBytes(UTF_8));
+          }
+        });
   }
 
   @Override

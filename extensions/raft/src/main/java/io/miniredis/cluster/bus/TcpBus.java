@@ -354,15 +354,13 @@ public final class TcpBus implements ClusterBus {
   @Override
   public CompletableFuture<Boolean> probeClientPort(NodeAddress member) {
     return locate(member)
-        .thenCompose(
-            address ->
-                ClientPortProbe.run(
-                    loop, new InetSocketAddress(address, member.port()), config.sourceAddress()))
-        .exceptionallyCompose(
-            failure ->
-                isLocalFailure(failure)
-                    ? CompletableFuture.failedFuture(new LocalConnectException(reason(failure)))
-                    : CompletableFuture.completedFuture(false));
+        .thenCompose(address ->
+            ClientPortProbe.run(
+                loop, new InetSocketAddress(address, member.port()), config.sourceAddress()))
+        .exceptionallyCompose(failure ->
+            isLocalFailure(failure)
+                ? CompletableFuture.failedFuture(new LocalConnectException(reason(failure)))
+                : CompletableFuture.completedFuture(false));
   }
 
   /**
@@ -477,15 +475,14 @@ public final class TcpBus implements ClusterBus {
             .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS)
             .handler(pipeline(channel -> link))
             .connect(address, source);
-    connecting.addListener(
-        done -> {
-          if (done.isSuccess()) {
-            link.connected(connecting.channel());
-          } else {
-            // If no socket could be opened, Netty calls this listener on another thread.
-            NettyLoop.executeIfOpen(loop.next(), () -> connectFailed(link, source, done.cause()));
-          }
-        });
+    connecting.addListener(done -> {
+      if (done.isSuccess()) {
+        link.connected(connecting.channel());
+      } else {
+        // If no socket could be opened, Netty calls this listener on another thread.
+        NettyLoop.executeIfOpen(loop.next(), () -> connectFailed(link, source, done.cause()));
+      }
+    });
   }
 
   private void connectFailed(

@@ -416,12 +416,11 @@ public final class RaftGroupLog implements GroupLog {
     CompletableFuture<Status> done = new CompletableFuture<>();
     return CompletableFuture.runAsync(() -> operation.accept(running, done::complete), workers)
         .thenCompose(begun -> done)
-        .thenAccept(
-            status -> {
-              if (!status.isOk()) {
-                throw new IllegalStateException(status.getErrorMsg());
-              }
-            });
+        .thenAccept(status -> {
+          if (!status.isOk()) {
+            throw new IllegalStateException(status.getErrorMsg());
+          }
+        });
   }
 
   @Override

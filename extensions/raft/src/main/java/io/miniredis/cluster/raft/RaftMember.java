@@ -278,16 +278,15 @@ final class RaftMember {
     options
         .bus
         .executor()
-        .execute(
-            () -> {
-              // Check the leadership again on this thread, because handleReadIndexRequest could
-              // block otherwise: a leader that steps down holds SOFAJRaft's lock during an fsync.
-              if (leads(term)) {
-                node.handleReadIndexRequest(readIndex, done);
-              } else {
-                result.accept(false);
-              }
-            });
+        .execute(() -> {
+          // Check the leadership again on this thread, because handleReadIndexRequest could
+          // block otherwise: a leader that steps down holds SOFAJRaft's lock during an fsync.
+          if (leads(term)) {
+            node.handleReadIndexRequest(readIndex, done);
+          } else {
+            result.accept(false);
+          }
+        });
   }
 
   private void sendHeartbeats() {
@@ -410,13 +409,11 @@ final class RaftMember {
       options.log.shutdown();
       ended.complete(true); // SOFAJRaft never confirms the shutdown of a node that failed to start
     }
-    workers.execute(
-        () ->
-            node.shutdown(
-                status -> {
-                  saveSyncedIndex();
-                  ended.complete(true);
-                }));
+    workers.execute(() ->
+        node.shutdown(status -> {
+          saveSyncedIndex();
+          ended.complete(true);
+        }));
     if (!ended.completeOnTimeout(false, SHUTDOWN_SECONDS, SECONDS).join()) {
       LOG.warn("The Raft log has not stopped within {} seconds", SHUTDOWN_SECONDS);
     }

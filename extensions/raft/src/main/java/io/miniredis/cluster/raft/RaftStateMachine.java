@@ -160,14 +160,13 @@ final class RaftStateMachine extends StateMachineAdapter {
     public void saveSnapshot(SnapshotSource source) {
       long index = entries.getIndex();
       offered = source;
-      entries.commitAndSnapshotSync(
-          status -> {
-            source.ended(status.isOk());
-            if (status.isOk()) {
-              snapshotsSaved.incrementAndGet();
-              LOG.info("Saved a snapshot of the Raft log up to entry {}", index);
-            }
-          });
+      entries.commitAndSnapshotSync(status -> {
+        source.ended(status.isOk());
+        if (status.isOk()) {
+          snapshotsSaved.incrementAndGet();
+          LOG.info("Saved a snapshot of the Raft log up to entry {}", index);
+        }
+      });
       if (offered != null) {
         // SOFAJRaft has skipped this snapshot, because another one is being saved or received.
         offered = null;

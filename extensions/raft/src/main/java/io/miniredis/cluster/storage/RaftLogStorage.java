@@ -81,11 +81,9 @@ public final class RaftLogStorage implements LogStorage {
 
   @Override
   public boolean init(LogStorageOptions options) {
-    return attempt(
-        () ->
-            log.open(
-                member.syncedIndex(),
-                bytes -> loadMembers(bytes, options.getConfigurationManager())));
+    return attempt(() ->
+        log.open(
+            member.syncedIndex(), bytes -> loadMembers(bytes, options.getConfigurationManager())));
   }
 
   private void loadMembers(byte[] bytes, ConfigurationManager configurations) {
@@ -267,20 +265,18 @@ public final class RaftLogStorage implements LogStorage {
 
   @Override
   public boolean truncateSuffix(long lastIndexKept) {
-    return truncate(
-        () -> {
-          member.beforeLogIsCut(lastIndexKept);
-          log.dropAfter(lastIndexKept);
-        });
+    return truncate(() -> {
+      member.beforeLogIsCut(lastIndexKept);
+      log.dropAfter(lastIndexKept);
+    });
   }
 
   @Override
   public boolean reset(long nextLogIndex) {
-    return truncate(
-        () -> {
-          member.beforeLogIsCut(0);
-          log.reset(nextLogIndex);
-        });
+    return truncate(() -> {
+      member.beforeLogIsCut(0);
+      log.reset(nextLogIndex);
+    });
   }
 
   @Override
@@ -296,11 +292,10 @@ public final class RaftLogStorage implements LogStorage {
   private boolean truncate(Change change) {
     recent = emptyCache();
     return compacted.join()
-        && attempt(
-            () -> {
-              change.run();
-              recent = emptyCache(); // another thread may have read a removed entry meanwhile
-            });
+        && attempt(() -> {
+          change.run();
+          recent = emptyCache(); // another thread may have read a removed entry meanwhile
+        });
   }
 
   private boolean attempt(Change change) {

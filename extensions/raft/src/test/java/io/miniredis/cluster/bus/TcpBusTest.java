@@ -508,11 +508,10 @@ class TcpBusTest {
     TcpBus bus = new TcpBus(config, self);
     buses.add(bus);
     bus.endQuarantine();
-    bus.start(
-        message -> {
-          handled.incrementAndGet();
-          return CompletableFuture.completedFuture(message);
-        });
+    bus.start(message -> {
+      handled.incrementAndGet();
+      return CompletableFuture.completedFuture(message);
+    });
     return bus;
   }
 

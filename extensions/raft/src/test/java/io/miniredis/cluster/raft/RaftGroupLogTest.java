@@ -165,13 +165,12 @@ class RaftGroupLogTest {
   private void proposeUntilThePowerFails(int operations, Random random) {
     AtomicInteger left = new AtomicInteger(operations);
     for (TestMember member : group) {
-      member.disk.beforeEachOperation(
-          () -> {
-            if (left.decrementAndGet() < 0) {
-              throw new IOException("no power");
-            }
-            return null;
-          });
+      member.disk.beforeEachOperation(() -> {
+        if (left.decrementAndGet() < 0) {
+          throw new IOException("no power");
+        }
+        return null;
+      });
     }
     until(
         "the power fails",
@@ -420,11 +419,10 @@ class RaftGroupLogTest {
     CountDownLatch stopped = new CountDownLatch(1);
     AtomicBoolean hasBegun = new AtomicBoolean();
     CompletableFuture<Boolean> outlastsTheStop = new CompletableFuture<>();
-    a.disk.beforeEachOperation(
-        () ->
-            Arrays.toString(new Throwable().getStackTrace()).contains("." + writer + "(")
-                && !hasBegun.getAndSet(true)
-                && outlastsTheStop.complete(awaitStop(stopped, delay)));
+    a.disk.beforeEachOperation(() ->
+        Arrays.toString(new Throwable().getStackTrace()).contains("." + writer + "(")
+            && !hasBegun.getAndSet(true)
+            && outlastsTheStop.complete(awaitStop(stopped, delay)));
     patiently(
         "the operation has begun",
         () -> {
@@ -538,10 +536,9 @@ class RaftGroupLogTest {
   void aLeaderWithAFailingDiskLeavesAndTheOthersGoOn() throws IOException {
     startGroup();
     makeLeader(a);
-    a.disk.beforeEachOperation(
-        () -> {
-          throw new IOException("Input/output error");
-        });
+    a.disk.beforeEachOperation(() -> {
+      throw new IOException("Input/output error");
+    });
 
     commit(List.of(b, c), "one");
     patiently("the failure is reported", () -> a.failure != null);
@@ -639,13 +636,12 @@ class RaftGroupLogTest {
         "the members have changed",
         () ->
             leaders()
-                .anyMatch(
-                    leader ->
-                        leader
-                            .log
-                            .changeMembers(TestMember.addresses(group))
-                            .handle((done, error) -> error == null)
-                            .join()));
+                .anyMatch(leader ->
+                    leader
+                        .log
+                        .changeMembers(TestMember.addresses(group))
+                        .handle((done, error) -> error == null)
+                        .join()));
   }
 
   private boolean requestVote(String groupId, TestMember candidate, long lastIndex) {

@@ -48,22 +48,19 @@ class DiskReserveTest {
     assertThat(file).hasSize(DiskReserve.LAST_BYTES);
 
     AtomicInteger attemptsWithoutReserve = new AtomicInteger();
-    reserve.spendOrWait(
-        () -> {
-          if (Files.size(file) > 0 || attemptsWithoutReserve.incrementAndGet() < 2) {
-            throw new IOException(NO_SPACE);
-          }
-        });
+    reserve.spendOrWait(() -> {
+      if (Files.size(file) > 0 || attemptsWithoutReserve.incrementAndGet() < 2) {
+        throw new IOException(NO_SPACE);
+      }
+    });
   }
 
   @Test
   void errorsOtherThanAFullDiskDoNotShrinkTheReserve() {
-    assertThatThrownBy(
-            () ->
-                reserve.spendOrWait(
-                    () -> {
-                      throw new IOException("Input/output error");
-                    }))
+    assertThatThrownBy(() ->
+            reserve.spendOrWait(() -> {
+              throw new IOException("Input/output error");
+            }))
         .hasMessage("Input/output error");
     assertThat(file).hasSize(DiskReserve.BYTES);
   }

@@ -175,11 +175,10 @@ class RaftLogStorageTest {
   @Test
   void aFailedCompactionIsReportedAndLeavesNoGap() throws IOException {
     fillThreeSegments();
-    disk.beforeEachOperation(
-        () -> {
-          disk.beforeEachOperation(() -> null);
-          throw new IOException("Input/output error");
-        });
+    disk.beforeEachOperation(() -> {
+      disk.beforeEachOperation(() -> null);
+      throw new IOException("Input/output error");
+    });
 
     log.truncatePrefix(2);
     log.truncatePrefix(3);
@@ -198,12 +197,11 @@ class RaftLogStorageTest {
     fillThreeSegments();
     CountDownLatch begun = new CountDownLatch(1);
     CountDownLatch deletion = new CountDownLatch(1);
-    disk.beforeEachOperation(
-        () -> {
-          disk.beforeEachOperation(() -> null);
-          begun.countDown();
-          return deletion.await(30, TimeUnit.SECONDS);
-        });
+    disk.beforeEachOperation(() -> {
+      disk.beforeEachOperation(() -> null);
+      begun.countDown();
+      return deletion.await(30, TimeUnit.SECONDS);
+    });
     log.truncatePrefix(3);
     assertThat(begun.await(30, TimeUnit.SECONDS)).isTrue();
     return deletion;

@@ -44,11 +44,10 @@ class WatchedDiskTest {
   void everyKindOfDiskOperationIsReportedFromItsTimeoutUntilItEnds() throws IOException {
     Path file = directory.resolve("file");
     Path other = directory.resolve("other");
-    real.beforeEachOperation(
-        () -> {
-          assertThat(pass(20, 50)).isNull();
-          return overdue.add(pass(1, 50));
-        });
+    real.beforeEachOperation(() -> {
+      assertThat(pass(20, 50)).isNull();
+      return overdue.add(pass(1, 50));
+    });
 
     try (Disk.Appender out = disk.append(file)) {
       out.write(ByteBuffer.allocate(1));

@@ -81,13 +81,11 @@ record LoadStep(Map<String, String> paths, boolean all, boolean sortValue) imple
 
   private void put(Row row, Iterator<@Nullable Object> values, Pipeline pipeline) {
     if (all && values.next() instanceof Map<?, ?> fields) {
-      fields.forEach(
-          (name, value) ->
-              row.put((String) name, Objects.requireNonNullElse(row.get((String) name), value)));
+      fields.forEach((name, value) ->
+          row.put((String) name, Objects.requireNonNullElse(row.get((String) name), value)));
     }
-    paths.forEach(
-        (property, path) ->
-            row.put(property, pipeline.isComputed(path) ? row.get(path) : next(values)));
+    paths.forEach((property, path) ->
+        row.put(property, pipeline.isComputed(path) ? row.get(path) : next(values)));
     pipeline.heap().borrow(row.heapBytes());
   }
 

@@ -132,9 +132,8 @@ public final class Row {
   /** Returns all properties, beginning with the given ones. */
   Map<String, Object> properties(Collection<String> first) {
     Map<String, Object> properties = project(first);
-    values.forEach(
-        (name, value) ->
-            properties.put(name, value instanceof JsonMatches matches ? matches.all : value));
+    values.forEach((name, value) ->
+        properties.put(name, value instanceof JsonMatches matches ? matches.all : value));
     return properties;
   }
 

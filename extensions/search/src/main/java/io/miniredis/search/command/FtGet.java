@@ -61,10 +61,9 @@ final class FtGet {
       return;
     }
     call.reply().array(2L * fields.size());
-    fields.forEach(
-        (name, value) -> {
-          call.reply().bulk(Utf8.encode(name));
-          call.reply().bulk(Values.bytes(value));
-        });
+    fields.forEach((name, value) -> {
+      call.reply().bulk(Utf8.encode(name));
+      call.reply().bulk(Values.bytes(value));
+    });
   }
 }

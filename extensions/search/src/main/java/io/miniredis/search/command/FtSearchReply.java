@@ -179,11 +179,10 @@ final class FtSearchReply {
     }
     if (options.withContent) {
       named("extra_attributes").map(content.size());
-      content.forEach(
-          (name, value) -> {
-            reply.bulk(Utf8.encode(name));
-            TreeReply.write(reply, new TreeReply.Rows(value, options.query.expandsJson));
-          });
+      content.forEach((name, value) -> {
+        reply.bulk(Utf8.encode(name));
+        TreeReply.write(reply, new TreeReply.Rows(value, options.query.expandsJson));
+      });
     }
   }
 

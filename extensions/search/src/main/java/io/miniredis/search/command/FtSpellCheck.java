@@ -129,10 +129,9 @@ final class FtSpellCheck implements Query {
     for (String word : all.get(0).keySet()) {
       if (all.stream().allMatch(part -> part.containsKey(word))) {
         Map<String, Integer> sums = new HashMap<>();
-        all.forEach(
-            part ->
-                part.getOrDefault(word, Map.of())
-                    .forEach((term, count) -> sums.merge(term, count, Integer::sum)));
+        all.forEach(part ->
+            part.getOrDefault(word, Map.of())
+                .forEach((term, count) -> sums.merge(term, count, Integer::sum)));
         corrections.put(word, sums);
       }
     }
@@ -221,27 +220,21 @@ final class FtSpellCheck implements Query {
 
   private Object resp2() {
     List<Object> terms = new ArrayList<>(withCounts ? List.of(documents) : List.of());
-    corrections.forEach(
-        (word, found) ->
-            terms.add(
-                List.of(
-                    Utf8.encode("TERM"),
-                    Utf8.encode(word),
-                    ranked(found)
-                        .map(each -> List.of(each.score, Utf8.encode(each.term)))
-                        .toList())));
+    corrections.forEach((word, found) ->
+        terms.add(
+            List.of(
+                Utf8.encode("TERM"),
+                Utf8.encode(word),
+                ranked(found).map(each -> List.of(each.score, Utf8.encode(each.term))).toList())));
     return terms;
   }
 
   private Object resp3() {
     Map<Object, Object> terms = TreeReply.map();
-    corrections.forEach(
-        (word, found) ->
-            terms.put(
-                Utf8.encode(word),
-                ranked(found)
-                    .map(each -> TreeReply.map(Utf8.encode(each.term), each.score))
-                    .toList()));
+    corrections.forEach((word, found) ->
+        terms.put(
+            Utf8.encode(word),
+            ranked(found).map(each -> TreeReply.map(Utf8.encode(each.term), each.score)).toList()));
     return withCounts
         ? TreeReply.map("total_docs", documents, "results", terms)
         : Map.of("results", terms);

@@ -47,11 +47,10 @@ final class Synonyms {
     Map<String, Set<String>> words = index.variants().synonymGroups();
     ReplyWriter reply = call.reply();
     reply.map(words.size());
-    words.forEach(
-        (word, groups) -> {
-          reply.bulk(Utf8.encode(word));
-          reply.array(groups.size());
-          groups.forEach(group -> reply.bulk(Utf8.encode(group)));
-        });
+    words.forEach((word, groups) -> {
+      reply.bulk(Utf8.encode(word));
+      reply.array(groups.size());
+      groups.forEach(group -> reply.bulk(Utf8.encode(group)));
+    });
   }
 }

@@ -38,11 +38,10 @@ final class TreeReply {
   }
 
   static void writePairs(ReplyWriter reply, Map<?, ?> map) {
-    map.forEach(
-        (name, value) -> {
-          write(reply, name);
-          write(reply, value);
-        });
+    map.forEach((name, value) -> {
+      write(reply, name);
+      write(reply, value);
+    });
   }
 
   /** Returns an ordered map of names and values in turn. */
@@ -90,11 +89,10 @@ final class TreeReply {
       reply.doubleValue(number);
     } else if (value instanceof Map<?, ?> map) {
       reply.map(map.size());
-      map.forEach(
-          (name, entry) -> {
-            writeValue(reply, name, expands);
-            writeValue(reply, entry, expands);
-          });
+      map.forEach((name, entry) -> {
+        writeValue(reply, name, expands);
+        writeValue(reply, entry, expands);
+      });
     } else if (value instanceof List<?> list) {
       reply.array(list.size());
       list.forEach(element -> writeValue(reply, element, expands));

@@ -426,14 +426,13 @@ public final class SearchQuery {
         field.nearest(view, components, node.k(), ef, filtered ? among : null);
     String name = Objects.requireNonNull(vector.distanceName());
     List<Hit> hits = new ArrayList<>();
-    nearest.forEach(
-        (document, distance) -> {
-          Hit hit =
-              filtered
-                  ? candidates.get(Collections.binarySearch(among, document, IndexedDocument.ORDER))
-                  : new Hit(document, 0, Map.of(), List.of(), null);
-          hits.add(hit.withDistance(name, distance));
-        });
+    nearest.forEach((document, distance) -> {
+      Hit hit =
+          filtered
+              ? candidates.get(Collections.binarySearch(among, document, IndexedDocument.ORDER))
+              : new Hit(document, 0, Map.of(), List.of(), null);
+      hits.add(hit.withDistance(name, distance));
+    });
     hitCount = hits.size();
     return hits;
   }

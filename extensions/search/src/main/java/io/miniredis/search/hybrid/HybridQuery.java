@@ -47,9 +47,8 @@ public final class HybridQuery implements Pipeline.Rows {
     QueryNode filter = parse(index, options.vector.filter(), options.query, "VSIM FILTER");
     if (filter
         .nodes()
-        .anyMatch(
-            node ->
-                node instanceof QueryNode.Attributed given && given.attributes().weight() != 1)) {
+        .anyMatch(node ->
+            node instanceof QueryNode.Attributed given && given.attributes().weight() != 1)) {
       throw SearchError.QUERY_BAD.of("Weight attributes are not allowed in FT.HYBRID VSIM FILTER");
     }
     text = SearchQuery.of(index, search, options.query);

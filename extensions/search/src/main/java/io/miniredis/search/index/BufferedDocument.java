@@ -111,15 +111,14 @@ final class BufferedDocument {
       byTerm.computeIfAbsent(occurrence.term(), term -> new ArrayList<>(1)).add(occurrence);
     }
     Map<BytesRef, int[]> terms = new HashMap<>();
-    byTerm.forEach(
-        (term, ofTerm) -> {
-          int[] pairs = new int[2 * ofTerm.size()];
-          for (int i = 0; i < ofTerm.size(); i++) {
-            pairs[2 * i] = ofTerm.get(i).position();
-            pairs[2 * i + 1] = ofTerm.get(i).field();
-          }
-          terms.put(TermBytes.encode(term), pairs);
-        });
+    byTerm.forEach((term, ofTerm) -> {
+      int[] pairs = new int[2 * ofTerm.size()];
+      for (int i = 0; i < ofTerm.size(); i++) {
+        pairs[2 * i] = ofTerm.get(i).position();
+        pairs[2 * i + 1] = ofTerm.get(i).field();
+      }
+      terms.put(TermBytes.encode(term), pairs);
+    });
     return terms;
   }
 

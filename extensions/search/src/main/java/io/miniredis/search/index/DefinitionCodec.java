@@ -44,10 +44,8 @@ final class DefinitionCodec {
       index
           .variants()
           .synonymGroups()
-          .forEach(
-              (word, groups) ->
-                  groups.forEach(
-                      group -> codec.add("synonym", index.name(), List.of(group, word))));
+          .forEach((word, groups) ->
+              groups.forEach(group -> codec.add("synonym", index.name(), List.of(group, word))));
     }
     indexes.aliases().forEach((alias, index) -> codec.add("alias", index.name(), List.of(alias)));
     indexes.dictionaries().forEach((name, terms) -> codec.add("dictionary", name, terms));

@@ -28,12 +28,11 @@ final class DefinitionCommands {
       // already been created.
       indexes
           .aliases()
-          .forEach(
-              (alias, target) -> {
-                if (target == index) {
-                  all.add(List.of(), "FT.ALIASUPDATE", alias, index.name());
-                }
-              });
+          .forEach((alias, target) -> {
+            if (target == index) {
+              all.add(List.of(), "FT.ALIASUPDATE", alias, index.name());
+            }
+          });
     }
     indexes
         .dictionaries()

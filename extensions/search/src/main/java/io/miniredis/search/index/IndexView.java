@@ -289,12 +289,11 @@ public final class IndexView implements AutoCloseable {
    */
   public TermDictionary dictionary(String field) {
     requireUnless(build -> build.changes(field));
-    return InvertedIndex.unchecked(
-        () ->
-            new TermDictionary(
-                this,
-                field,
-                segments.reader == null ? null : MultiTerms.getTerms(segments.reader, field)));
+    return InvertedIndex.unchecked(() ->
+        new TermDictionary(
+            this,
+            field,
+            segments.reader == null ? null : MultiTerms.getTerms(segments.reader, field)));
   }
 
   public VectorField vectors(Field field) {

@@ -106,18 +106,17 @@ public final class TermDictionary {
    * documents.
    */
   BitSet documentsWithAny(List<String> any) {
-    return unchecked(
-        () -> {
-          BitSet numbers = new BitSet();
-          for (String term : any) {
-            find(term);
-            PostingsEnum postings = postings(PostingsEnum.NONE);
-            while (postings.nextDoc() != DocIdSetIterator.NO_MORE_DOCS) {
-              numbers.set(postings.docID());
-            }
-          }
-          return numbers;
-        });
+    return unchecked(() -> {
+      BitSet numbers = new BitSet();
+      for (String term : any) {
+        find(term);
+        PostingsEnum postings = postings(PostingsEnum.NONE);
+        while (postings.nextDoc() != DocIdSetIterator.NO_MORE_DOCS) {
+          numbers.set(postings.docID());
+        }
+      }
+      return numbers;
+    });
   }
 
   private int countLive(TermsEnum term, int enough) throws IOException {

@@ -413,13 +413,12 @@ final class VectorGraph {
       saved = null;
       return;
     }
-    exclusively(
-        () -> {
-          index = graph;
-          for (int id = 0; id < restored.size(); id++) {
-            place(restored.get(id), id);
-          }
-          saved = null;
-        });
+    exclusively(() -> {
+      index = graph;
+      for (int id = 0; id < restored.size(); id++) {
+        place(restored.get(id), id);
+      }
+      saved = null;
+    });
   }
 }

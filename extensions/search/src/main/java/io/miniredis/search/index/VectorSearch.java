@@ -148,14 +148,13 @@ final class VectorSearch {
     for (Neighbor neighbor : neighbors) {
       graph
           .node(neighbor.id())
-          .anyOwner(
-              owner -> {
-                view.work().accept(1);
-                if (found.size() < limit && allowed.test(owner)) {
-                  found.putIfAbsent(owner, neighbor.distance());
-                }
-                return found.size() == limit;
-              });
+          .anyOwner(owner -> {
+            view.work().accept(1);
+            if (found.size() < limit && allowed.test(owner)) {
+              found.putIfAbsent(owner, neighbor.distance());
+            }
+            return found.size() == limit;
+          });
     }
     return found;
   }

@@ -280,23 +280,22 @@ public final class QueryOptions {
   }
 
   private void addFilter(String name, FieldType type, Function<Field, QueryNode> node) {
-    filters.add(
-        definition -> {
-          if (hasEmptyFilterValue && dialect > 1) {
-            throw SearchError.PARSE_ARGS.of("Numeric/Geo filter value/s cannot be empty");
-          }
-          Field field = definition.field(name);
-          if (field != null && field.type() == type) {
-            return node.apply(field);
-          }
-          if (dialect == 1) {
-            return new QueryNode.Nothing();
-          }
-          throw SearchError.QUERY_BAD.of(
-              field == null
-                  ? "Unknown Field '" + name + "'"
-                  : "Field is not a " + Tokenizer.fold(type.name()) + " field, field: " + name);
-        });
+    filters.add(definition -> {
+      if (hasEmptyFilterValue && dialect > 1) {
+        throw SearchError.PARSE_ARGS.of("Numeric/Geo filter value/s cannot be empty");
+      }
+      Field field = definition.field(name);
+      if (field != null && field.type() == type) {
+        return node.apply(field);
+      }
+      if (dialect == 1) {
+        return new QueryNode.Nothing();
+      }
+      throw SearchError.QUERY_BAD.of(
+          field == null
+              ? "Unknown Field '" + name + "'"
+              : "Field is not a " + Tokenizer.fold(type.name()) + " field, field: " + name);
+    });
   }
 
   private static void require(OptionReader args, int count, String option) {

@@ -28,11 +28,10 @@ public final class SuggestionsCodec {
   }
 
   private static void writeText(String text, ModuleOutput out) {
-    out.writeString(
-        sink -> {
-          ByteSource.of(text, Utf8::encode).writeTo(sink);
-          sink.write(new byte[1]);
-        });
+    out.writeString(sink -> {
+      ByteSource.of(text, Utf8::encode).writeTo(sink);
+      sink.write(new byte[1]);
+    });
   }
 
   public static ModuleValue read(ModuleInput in) throws IOException {

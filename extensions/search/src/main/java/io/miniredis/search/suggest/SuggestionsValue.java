@@ -44,12 +44,11 @@ public final class SuggestionsValue extends ModuleValue {
   private static String fold(String text) {
     StringBuilder folded = new StringBuilder();
     text.codePoints()
-        .forEach(
-            c ->
-                folded.appendCodePoint(
-                    c < 0x80
-                        ? Character.toLowerCase(c)
-                        : Tokenizer.foldFully(Character.toString(c)).codePointAt(0)));
+        .forEach(c ->
+            folded.appendCodePoint(
+                c < 0x80
+                    ? Character.toLowerCase(c)
+                    : Tokenizer.foldFully(Character.toString(c)).codePointAt(0)));
     return folded.toString();
   }
 

@@ -124,9 +124,8 @@ public final class TermVariants {
     return groups == null
         ? List.of()
         : synonymGroups.entrySet().stream()
-            .filter(
-                other ->
-                    !other.getKey().equals(word) && !Collections.disjoint(groups, other.getValue()))
+            .filter(other ->
+                !other.getKey().equals(word) && !Collections.disjoint(groups, other.getValue()))
             .map(Map.Entry::getKey)
             .toList();
   }

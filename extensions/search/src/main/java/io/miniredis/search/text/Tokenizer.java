@@ -67,9 +67,8 @@ public final class Tokenizer {
     lower
         .codePoints()
         .mapToObj(Character::toString)
-        .forEach(
-            letter ->
-                folded.append(letter.equals("ı") ? letter : fold(letter.toUpperCase(Locale.ROOT))));
+        .forEach(letter ->
+            folded.append(letter.equals("ı") ? letter : fold(letter.toUpperCase(Locale.ROOT))));
     return folded.toString();
   }
 

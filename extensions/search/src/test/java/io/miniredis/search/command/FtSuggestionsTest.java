@@ -47,11 +47,10 @@ class FtSuggestionsTest extends SearchTestBase {
     for (String prefix : all) {
       Stream<String> near =
           all.stream()
-              .filter(
-                  word ->
-                      IntStream.rangeClosed(0, word.codePointCount(0, word.length()))
-                          .mapToObj(length -> word.substring(0, word.offsetByCodePoints(0, length)))
-                          .anyMatch(start -> TermDictionary.isWithin(start, prefix, 1)));
+              .filter(word ->
+                  IntStream.rangeClosed(0, word.codePointCount(0, word.length()))
+                      .mapToObj(length -> word.substring(0, word.offsetByCodePoints(0, length)))
+                      .anyMatch(start -> TermDictionary.isWithin(start, prefix, 1)));
       String found = send("FT.SUGGET", "all", prefix, "FUZZY", "MAX", "1000");
       assertThat(found.replaceAll("[\\[\\]]", "").split(" "))
           .as(prefix)

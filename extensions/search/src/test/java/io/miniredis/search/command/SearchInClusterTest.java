@@ -346,12 +346,11 @@ class SearchInClusterTest extends SearchTestBase {
     MiniRedis last = lastMaster();
     MiniRedis middle = cluster.masterOf("c");
     CompletableFuture<Void> moves =
-        CompletableFuture.runAsync(
-            () -> {
-              cluster.moveSlots(0, 16_383, first);
-              on(first, "FT.CREATE later PREFIX 1 h: SCHEMA g TAG");
-              cluster.moveSlots(0, 8000, last);
-            });
+        CompletableFuture.runAsync(() -> {
+          cluster.moveSlots(0, 16_383, first);
+          on(first, "FT.CREATE later PREFIX 1 h: SCHEMA g TAG");
+          cluster.moveSlots(0, 8000, last);
+        });
     Map<String, String> expected = new HashMap<>();
     Stream.of(COUNT, "TS.QUERYINDEX kind=cpu", "FT.AGGREGATE idx * GROUPBY 0 REDUCE SUM 1 @n")
         .forEach(query -> expected.put(query, send(query)));

@@ -106,11 +106,10 @@ class IndexViewTest extends SearchTestBase {
             "@p:[10 0 22240 m]", 1997,
             "@p:[-170 0 30000 km]", 2998,
             "@n:[1 2000] -@n:[10 19]", 1988)
-        .forEach(
-            (query, total) ->
-                assertThat(send("FT.SEARCH idx '" + query + "' NOCONTENT WITHSCORES LIMIT 1 2"))
-                    .as(query)
-                    .isEqualTo("[:" + total + " p4 0 p5 0]"));
+        .forEach((query, total) ->
+            assertThat(send("FT.SEARCH idx '" + query + "' NOCONTENT WITHSCORES LIMIT 1 2"))
+                .as(query)
+                .isEqualTo("[:" + total + " p4 0 p5 0]"));
   }
 
   @Test
@@ -144,11 +143,10 @@ class IndexViewTest extends SearchTestBase {
             "'@p:[10 51 120 km]'", 3,
             "'@s:[WITHIN $shape]'", 2);
 
-    sixths.forEach(
-        (query, share) ->
-            assertThat(send("FT.SEARCH idx " + query + " LIMIT 0 0" + shape))
-                .as(query)
-                .isEqualTo("[:" + 100 * share + "]"));
+    sixths.forEach((query, share) ->
+        assertThat(send("FT.SEARCH idx " + query + " LIMIT 0 0" + shape))
+            .as(query)
+            .isEqualTo("[:" + 100 * share + "]"));
     assertThat(send("FT.SEARCH idx red5 INKEYS 2 k5 k599 NOCONTENT WITHSCORES"))
         .matches("\\[:2 k5 (\\S+) k599 \\1]");
     assertThat(send("FT.TAGVALS idx g")).isEqualTo("[tag2 tag3 tag4 tag5]");

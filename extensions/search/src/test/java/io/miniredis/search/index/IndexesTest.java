@@ -247,10 +247,8 @@ class IndexesTest extends SearchTestBase {
     restart("io-threads 4");
     given(CREATE);
     IntStream.range(0, 4)
-        .mapToObj(
-            id ->
-                CompletableFuture.runAsync(
-                    () -> writeAndSearch(id), work -> new Thread(work).start()))
+        .mapToObj(id ->
+            CompletableFuture.runAsync(() -> writeAndSearch(id), work -> new Thread(work).start()))
         .toList()
         .forEach(CompletableFuture::join);
     assertThat(send("FT.SEARCH idx * LIMIT 0 0")).isEqualTo("[:800]");

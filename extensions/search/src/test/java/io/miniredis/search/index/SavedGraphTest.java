@@ -56,10 +56,9 @@ class SavedGraphTest extends SearchTestBase {
   private void assertFoundFrom(int first) {
     Await.patiently("the graph is complete", () -> info("indexing") == 0);
     assertThat(IntStream.range(first, VECTORS).filter(i -> i % 5 == 0))
-        .allSatisfy(
-            i ->
-                assertThat(found("*=>[KNN 1 @v $q]", "DIALECT 2 PARAMS 2 q " + vectors.get(i)))
-                    .isEqualTo(Integer.toString(i)));
+        .allSatisfy(i ->
+            assertThat(found("*=>[KNN 1 @v $q]", "DIALECT 2 PARAMS 2 q " + vectors.get(i)))
+                .isEqualTo(Integer.toString(i)));
     assertThat(info("num_docs")).isEqualTo(VECTORS - first);
   }
 

@@ -79,9 +79,8 @@ class VectorFieldTest extends SearchTestBase {
     }
 
     assertThat(IntStream.range(0, 500).filter(i -> i % 5 != 0))
-        .filteredOn(
-            i ->
-                !found("*=>[KNN 1 @v $q]", "DIALECT 2 PARAMS 2 q " + vectors.get(i)).equals("" + i))
+        .filteredOn(i ->
+            !found("*=>[KNN 1 @v $q]", "DIALECT 2 PARAMS 2 q " + vectors.get(i)).equals("" + i))
         .hasSizeLessThan(3);
   }
 

@@ -196,17 +196,17 @@ class QuerySyntaxTest extends SearchTestBase {
     assertThat(server.execute("FT.EXPLAIN", "idx", "@title:shoes -@price:[1 (2]").text())
         .isEqualTo(
             """
-        INTERSECT {
-          @title:UNION {
-            @title:shoes
-            @title:+shoe(expanded)
-            @title:shoe(expanded)
-          }
-          NOT{
-            NUMERIC {1.000000 <= @price < 2.000000}
-          }
-        }
-        """);
+            INTERSECT {
+              @title:UNION {
+                @title:shoes
+                @title:+shoe(expanded)
+                @title:shoe(expanded)
+              }
+              NOT{
+                NUMERIC {1.000000 <= @price < 2.000000}
+              }
+            }
+            """);
     assertThat(send("FT.EXPLAINCLI idx @tags:{x*}")).isEqualTo("[+TAG:@tags { +  PREFIX{x*} +} +]");
   }
 }

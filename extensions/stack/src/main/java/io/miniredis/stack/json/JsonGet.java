@@ -123,10 +123,9 @@ final class JsonGet {
     boolean areLegacy = paths.stream().allMatch(JsonPath::hasLegacySyntax);
     Map<JsonNode, JsonNode> results = new LinkedHashMap<>();
     PathEvaluation evaluation = new PathEvaluation(heap);
-    parsed.forEach(
-        (name, path) ->
-            results.put(
-                name, result(heap, path.values(root, evaluation), areLegacy && path.isLegacy())));
+    parsed.forEach((name, path) ->
+        results.put(
+            name, result(heap, path.values(root, evaluation), areLegacy && path.isLegacy())));
     return JsonNodes.object(results);
   }
 

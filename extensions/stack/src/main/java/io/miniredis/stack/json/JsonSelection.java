@@ -62,12 +62,11 @@ final class JsonSelection {
   void edit(long growth, JsonEditor.Edit edit) {
     JsonEditor editor = JsonArguments.editor(call, document.root(), targets, growth);
     JsonNode root =
-        editor.apply(
-            (target, value) -> {
-              before[target] = value;
-              after[target] = requireNonNull(edit.apply(target, value));
-              return after[target];
-            });
+        editor.apply((target, value) -> {
+          before[target] = value;
+          after[target] = requireNonNull(edit.apply(target, value));
+          return after[target];
+        });
     JsonArguments.checkGrowth(call, document.root(), root);
     document.root(root);
   }

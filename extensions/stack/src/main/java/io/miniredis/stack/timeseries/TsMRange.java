@@ -130,13 +130,12 @@ final class TsMRange {
     SortedMap<String, List<SeriesKey>> groups =
         keys.stream().collect(Collectors.groupingBy(valueOf, TreeMap::new, Collectors.toList()));
     SeriesReply.entries(reply, groups.size());
-    groups.forEach(
-        (value, members) ->
-            replyGroup(
-                new Label(label, value),
-                reducer,
-                members.stream().map(key -> key.name).toList(),
-                query.merge(members, reducer)));
+    groups.forEach((value, members) ->
+        replyGroup(
+            new Label(label, value),
+            reducer,
+            members.stream().map(key -> key.name).toList(),
+            query.merge(members, reducer)));
   }
 
   /** The first rows of a reduced series need only as many rows of each source. */
@@ -149,21 +148,19 @@ final class TsMRange {
 
   private void replyMergedGroups(String label, Aggregator reducer, SortedMap<String, byte[]> all) {
     SortedMap<String, Map<String, SampleCursor>> groups = new TreeMap<>();
-    all.forEach(
-        (name, bytes) -> {
-          WireReader in = new WireReader(bytes);
-          groups
-              .computeIfAbsent(in.text(), value -> new LinkedHashMap<>())
-              .put(name, new CopiedCursor(in.bytes()));
-        });
+    all.forEach((name, bytes) -> {
+      WireReader in = new WireReader(bytes);
+      groups
+          .computeIfAbsent(in.text(), value -> new LinkedHashMap<>())
+          .put(name, new CopiedCursor(in.bytes()));
+    });
     SeriesReply.entries(reply, groups.size());
-    groups.forEach(
-        (value, members) ->
-            replyGroup(
-                new Label(label, value),
-                reducer,
-                List.copyOf(members.keySet()),
-                query.reduce(List.copyOf(members.values()), reducer)));
+    groups.forEach((value, members) ->
+        replyGroup(
+            new Label(label, value),
+            reducer,
+            List.copyOf(members.keySet()),
+            query.reduce(List.copyOf(members.values()), reducer)));
   }
 
   private void replyGroup(

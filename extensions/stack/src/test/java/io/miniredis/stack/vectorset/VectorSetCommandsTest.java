@@ -99,10 +99,8 @@ class VectorSetCommandsTest extends LineTest {
   void filterEfBoundsTheEffortInALargeSet() {
     client.pipeline(
         IntStream.range(0, 1200)
-            .mapToObj(
-                i ->
-                    "VADD k VALUES 2 1000 %s e%<s NOQUANT M 4 EF 8 SETATTR {\"n\":%<s}"
-                        .formatted(i))
+            .mapToObj(i ->
+                "VADD k VALUES 2 1000 %s e%<s NOQUANT M 4 EF 8 SETATTR {\"n\":%<s}".formatted(i))
             .toArray(String[]::new));
     assertThat(send("VSIM k ELE e0 FILTER .n==1100")).isEqualTo("[e1100]");
     assertThat(send("VSIM k ELE e0 FILTER .n==1100 FILTER-EF 5")).isEqualTo("[]");

@@ -24,11 +24,10 @@ record Listener(
    * @param prefix the start of the names of this application's schedules
    */
   Declaration declare(String prefix) {
-    return queue.declare(
-        definition -> {
-          definition.options(options).ownSchedules(prefix);
-          schedules.forEach(schedule -> schedule.addTo(definition));
-        });
+    return queue.declare(definition -> {
+      definition.options(options).ownSchedules(prefix);
+      schedules.forEach(schedule -> schedule.addTo(definition));
+    });
   }
 
   /** Returns the error that ends the start of the application. */

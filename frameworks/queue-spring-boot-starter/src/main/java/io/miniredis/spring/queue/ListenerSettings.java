@@ -95,10 +95,9 @@ final class ListenerSettings {
               + ".defaults: set it for each listener that takes batches");
     }
     return property(QueueSettings.ofListener(queue), name)
-        .or(
-            () ->
-                Optional.of(environment.resolveRequiredPlaceholders(attribute))
-                    .filter(text -> !text.isEmpty()))
+        .or(() ->
+            Optional.of(environment.resolveRequiredPlaceholders(attribute))
+                .filter(text -> !text.isEmpty()))
         .or(() -> fallback)
         .map(String::strip);
   }

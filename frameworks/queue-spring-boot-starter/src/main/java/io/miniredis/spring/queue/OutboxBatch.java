@@ -117,9 +117,8 @@ final class OutboxBatch {
 
   /** Frees the payloads once {@link #send} has completed, and keeps the outcomes. */
   void dropPayloads() {
-    outcomes.replaceAll(
-        outcome ->
-            outcome.thenApply(done -> new Outcome(done.row.with(null), done.result, done.error)));
+    outcomes.replaceAll(outcome ->
+        outcome.thenApply(done -> new Outcome(done.row.with(null), done.result, done.error)));
     requests.clear();
     page = new Page(List.of(), page.heldKeys(), page.isCut());
     bytes = 0;
@@ -163,11 +162,10 @@ final class OutboxBatch {
     requests.add(reply);
     return reply
         .handle((answer, problem) -> problem)
-        .thenCompose(
-            problem ->
-                !force && StoredCommand.neverFits(problem)
-                    ? send(row, true)
-                    : CompletableFuture.completedFuture(outcome(row, problem)));
+        .thenCompose(problem ->
+            !force && StoredCommand.neverFits(problem)
+                ? send(row, true)
+                : CompletableFuture.completedFuture(outcome(row, problem)));
   }
 
   private static Outcome outcome(OutboxRow row, @Nullable Throwable problem) {

@@ -50,11 +50,10 @@ record OutboxStatus(
             .map(Tally::application)
             .filter(name -> !name.equals(table.application()))
             .distinct()
-            .map(
-                name ->
-                    ("rows of the application '" + name + "' have waited for over a minute.")
-                        + " If that was this one's spring.application.name, adopt them: "
-                        + table.adoption(name))
+            .map(name ->
+                ("rows of the application '" + name + "' have waited for over a minute.")
+                    + " If that was this one's spring.application.name, adopt them: "
+                    + table.adoption(name))
             .reduce((first, next) -> first + "; " + next)
             .orElse(null));
   }

@@ -46,10 +46,9 @@ final class Payloads {
     return Stream.of(
             "tools.jackson.databind.json.JsonMapper", "com.fasterxml.jackson.databind.ObjectMapper")
         .filter(name -> ClassUtils.isPresent(name, loader))
-        .<Object>flatMap(
-            name ->
-                Stream.ofNullable(
-                    beans.getBeanProvider(ClassUtils.resolveClassName(name, loader)).getIfUnique()))
+        .<Object>flatMap(name ->
+            Stream.ofNullable(
+                beans.getBeanProvider(ClassUtils.resolveClassName(name, loader)).getIfUnique()))
         .findFirst();
   }
 }

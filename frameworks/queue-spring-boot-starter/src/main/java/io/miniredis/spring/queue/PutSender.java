@@ -237,13 +237,12 @@ final class PutSender implements FrameworkHooks {
     } catch (RuntimeException e) {
       sent = CompletableFuture.failedFuture(e);
     }
-    sent.whenComplete(
-        (ids, failure) -> {
-          if (failure != null) {
-            observation.error(failure);
-          }
-          observation.stop();
-        });
+    sent.whenComplete((ids, failure) -> {
+      if (failure != null) {
+        observation.error(failure);
+      }
+      observation.stop();
+    });
     return sent;
   }
 }

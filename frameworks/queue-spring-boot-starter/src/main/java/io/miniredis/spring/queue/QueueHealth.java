@@ -67,13 +67,12 @@ final class QueueHealth {
     Map<String, CompletableFuture<Long>> sizes = new LinkedHashMap<>();
     workers
         .workers()
-        .forEach(
-            (queue, listener) ->
-                sizes.put(
-                    queue,
-                    fault(listener)
-                        .map(CompletableFuture::<Long>failedFuture)
-                        .orElseGet(() -> size(queue))));
+        .forEach((queue, listener) ->
+            sizes.put(
+                queue,
+                fault(listener)
+                    .map(CompletableFuture::<Long>failedFuture)
+                    .orElseGet(() -> size(queue))));
     if (sizes.isEmpty()) {
       return checkConnection(deadline);
     }

@@ -101,14 +101,12 @@ final class RedisAddress {
   SslOptions tls() {
     SslOptions.Builder tls = SslOptions.builder();
     bundle()
-        .ifPresent(
-            bundle -> {
-              tls.keyManager(bundle.getManagers().getKeyManagerFactory());
-              tls.trustManager(bundle.getManagers().getTrustManagerFactory());
-              Optional.ofNullable(bundle.getOptions().getCiphers()).ifPresent(tls::cipherSuites);
-              Optional.ofNullable(bundle.getOptions().getEnabledProtocols())
-                  .ifPresent(tls::protocols);
-            });
+        .ifPresent(bundle -> {
+          tls.keyManager(bundle.getManagers().getKeyManagerFactory());
+          tls.trustManager(bundle.getManagers().getTrustManagerFactory());
+          Optional.ofNullable(bundle.getOptions().getCiphers()).ifPresent(tls::cipherSuites);
+          Optional.ofNullable(bundle.getOptions().getEnabledProtocols()).ifPresent(tls::protocols);
+        });
     return tls.build();
   }
 
@@ -117,17 +115,15 @@ final class RedisAddress {
     RedisURI server =
         url.stream()
             .findFirst()
-            .orElseGet(
-                () ->
-                    login(
-                            RedisURI.Builder.redis(
-                                text("host").orElse("localhost"),
-                                property("port", Integer.class)
-                                    .orElse(RedisURI.DEFAULT_REDIS_PORT)),
-                            text("username"),
-                            text("password"))
-                        .withDatabase(property("database", Integer.class).orElse(0))
-                        .build());
+            .orElseGet(() ->
+                login(
+                        RedisURI.Builder.redis(
+                            text("host").orElse("localhost"),
+                            property("port", Integer.class).orElse(RedisURI.DEFAULT_REDIS_PORT)),
+                        text("username"),
+                        text("password"))
+                    .withDatabase(property("database", Integer.class).orElse(0))
+                    .build());
     Optional<String> master = text("sentinel.master");
     if (master.isPresent()) {
       return List.of(

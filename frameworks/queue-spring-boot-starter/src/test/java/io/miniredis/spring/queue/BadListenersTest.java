@@ -24,14 +24,13 @@ class BadListenersTest {
     queue
         .async()
         .size()
-        .thenRun(
-            () -> {
-              if (Thread.currentThread().equals(caller)) {
-                onEventLoop(queue, task);
-              } else {
-                task.run();
-              }
-            });
+        .thenRun(() -> {
+          if (Thread.currentThread().equals(caller)) {
+            onEventLoop(queue, task);
+          } else {
+            task.run();
+          }
+        });
   }
 
   static class Jobs {

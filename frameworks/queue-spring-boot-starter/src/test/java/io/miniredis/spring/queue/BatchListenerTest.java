@@ -89,23 +89,22 @@ class BatchListenerTest {
         .withPropertyValues(
             "mini-redis.queue.listeners.rows.batch-size=3",
             "mini-redis.queue.listeners.rows.batch-wait=30m")
-        .run(
-            context -> {
-              queue(context, "rows", String.class).put("no json");
-              queue(context, "rows", Row.class).putAll(ROWS);
-              assertThat(Calls.next(context)).isEqualTo(ROWS);
+        .run(context -> {
+          queue(context, "rows", String.class).put("no json");
+          queue(context, "rows", Row.class).putAll(ROWS);
+          assertThat(Calls.next(context)).isEqualTo(ROWS);
 
-              context.getBean(QueueTemplate.class).put("lists", ROWS);
-              assertThat(Calls.next(context)).isEqualTo(ROWS);
+          context.getBean(QueueTemplate.class).put("lists", ROWS);
+          assertThat(Calls.next(context)).isEqualTo(ROWS);
 
-              Queue<Row> jobs = queue(context, "jobs", Row.class);
-              String second = jobs.putAll(ROWS).get(1);
-              assertThat(jobs.result(second, Codec.bytes(), Duration.ofMinutes(1)).orElseThrow())
-                  .isEqualTo(new byte[] {'2'});
+          Queue<Row> jobs = queue(context, "jobs", Row.class);
+          String second = jobs.putAll(ROWS).get(1);
+          assertThat(jobs.result(second, Codec.bytes(), Duration.ofMinutes(1)).orElseThrow())
+              .isEqualTo(new byte[] {'2'});
 
-              queue(context, "short", Row.class).putAll(ROWS);
-              assertThat(Calls.next(context)).asString().endsWith("returned 1 results for 2 jobs");
-            });
+          queue(context, "short", Row.class).putAll(ROWS);
+          assertThat(Calls.next(context)).asString().endsWith("returned 1 results for 2 jobs");
+        });
   }
 
   static class Picky extends Calls {
@@ -141,21 +140,20 @@ class BatchListenerTest {
     application
         .withBean(Picky.class)
         .withBean(ObservationRegistry.class, () -> observations)
-        .run(
-            context -> {
-              Queue<Row> rows = queue(context, "rows", Row.class);
-              for (Row row : ROWS) {
-                rows.put(row, PutOptions.defaults().withHeader("traceparent", "t" + row.number()));
-              }
+        .run(context -> {
+          Queue<Row> rows = queue(context, "rows", Row.class);
+          for (Row row : ROWS) {
+            rows.put(row, PutOptions.defaults().withHeader("traceparent", "t" + row.number()));
+          }
 
-              assertThat(Calls.next(context)).isEqualTo(new Row(2));
-              Await.until("the other job", () -> rows.admin().info().totalDone() == 1);
-              assertThat(recorder.stopped())
-                  .containsExactly(
-                      "miniredis.queue.batch - false",
-                      "miniredis.queue.process {traceparent=t1} false",
-                      "miniredis.queue.process {traceparent=t2} true");
-            });
+          assertThat(Calls.next(context)).isEqualTo(new Row(2));
+          Await.until("the other job", () -> rows.admin().info().totalDone() == 1);
+          assertThat(recorder.stopped())
+              .containsExactly(
+                  "miniredis.queue.batch - false",
+                  "miniredis.queue.process {traceparent=t1} false",
+                  "miniredis.queue.process {traceparent=t2} true");
+        });
   }
 
   static class OfPayload {
@@ -210,11 +208,10 @@ class BatchListenerTest {
             Stream.of(properties.split(" "))
                 .map("mini-redis.queue."::concat)
                 .toArray(String[]::new))
-        .run(
-            context ->
-                assertThat(context)
-                    .getFailure()
-                    .hasStackTraceContaining("@QueueListener " + bean.getName() + ".wrong: ")
-                    .hasStackTraceContaining(reason));
+        .run(context ->
+            assertThat(context)
+                .getFailure()
+                .hasStackTraceContaining("@QueueListener " + bean.getName() + ".wrong: ")
+                .hasStackTraceContaining(reason));
   }
 }

@@ -81,12 +81,11 @@ class OutboxByDefaultTest {
   private void assertUsesTheOutbox(Shop shop) {
     server.execute("Q.CREATE", "q", "GROUPSIZE", "1");
     shop.start()
-        .commit(
-            () -> {
-              shop.jobs.put("q", "a", OutboxContract.GROUPED);
-              shop.jobs.put("q", "", OutboxContract.GROUPED);
-              assertThat(shop.rows()).isEqualTo(2);
-            });
+        .commit(() -> {
+          shop.jobs.put("q", "a", OutboxContract.GROUPED);
+          shop.jobs.put("q", "", OutboxContract.GROUPED);
+          assertThat(shop.rows()).isEqualTo(2);
+        });
     assertThat(jobs("q")).isOne();
     server.execute("Q.ALTER", "q", "GROUPSIZE", "0");
     assertThat(jobs("q")).isEqualTo(2);
@@ -160,11 +159,8 @@ class OutboxByDefaultTest {
             .withBean("reports", DataSource.class, () -> new DriverManagerDataSource(inFile()))
             .withBean(PlatformTransactionManager.class, () -> new JdbcTransactionManager(orders));
 
-    application.run(
-        context ->
-            assertThat(context)
-                .getFailure()
-                .hasMessageContainingAll("outbox.data-source", WAY_OUT));
+    application.run(context ->
+        assertThat(context).getFailure().hasMessageContainingAll("outbox.data-source", WAY_OUT));
     application
         .withPropertyValues("mini-redis.queue.outbox.data-source=orders")
         .run(context -> assertThat(context.getBean(Outbox.class).isRunning()).isTrue());
@@ -202,19 +198,17 @@ class OutboxByDefaultTest {
             .queue(name, Codec.string());
 
     String log =
-        Logs.of(
-            () -> {
-              for (boolean rollsBack : List.of(false, true, false)) {
-                new TransactionTemplate(manager)
-                    .executeWithoutResult(
-                        status -> {
-                          queue.putNowait("a");
-                          if (rollsBack) {
-                            status.setRollbackOnly();
-                          }
-                        });
-              }
-            });
+        Logs.of(() -> {
+          for (boolean rollsBack : List.of(false, true, false)) {
+            new TransactionTemplate(manager)
+                .executeWithoutResult(status -> {
+                  queue.putNowait("a");
+                  if (rollsBack) {
+                    status.setRollbackOnly();
+                  }
+                });
+          }
+        });
 
     assertThat(jobs(name)).isEqualTo(2);
     assertThat(shop.rows()).isZero();

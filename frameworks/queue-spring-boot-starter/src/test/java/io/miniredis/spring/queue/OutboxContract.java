@@ -128,11 +128,10 @@ abstract class OutboxContract {
     for (var jobs = queue("q").getBatchNowait(100);
         !jobs.isEmpty();
         jobs = queue("q").getBatchNowait(100)) {
-      jobs.forEach(
-          job -> {
-            payloads.add(job.payload());
-            queue("q").taskDone(job);
-          });
+      jobs.forEach(job -> {
+        payloads.add(job.payload());
+        queue("q").taskDone(job);
+      });
     }
     return payloads;
   }
@@ -192,14 +191,13 @@ abstract class OutboxContract {
   void innerTransactionsAndSavepointsKeepOrDropTheirOwnRows() {
     Shop shop = shop().start();
     shop.rollBack(() -> shop.commit(Propagation.REQUIRES_NEW, () -> shop.jobs.put("q", "inner")));
-    shop.commit(
-        () -> {
-          shop.rollBack(Propagation.NESTED, () -> shop.jobs.put("q", "dropped as the first"));
-          shop.jobs.put("q", "before");
-          shop.rollBack(Propagation.REQUIRES_NEW, () -> shop.jobs.put("q", "dropped"));
-          shop.rollBack(Propagation.NESTED, () -> shop.jobs.put("q", "dropped"));
-          shop.commit(Propagation.NESTED, () -> shop.jobs.put("q", "nested"));
-        });
+    shop.commit(() -> {
+      shop.rollBack(Propagation.NESTED, () -> shop.jobs.put("q", "dropped as the first"));
+      shop.jobs.put("q", "before");
+      shop.rollBack(Propagation.REQUIRES_NEW, () -> shop.jobs.put("q", "dropped"));
+      shop.rollBack(Propagation.NESTED, () -> shop.jobs.put("q", "dropped"));
+      shop.commit(Propagation.NESTED, () -> shop.jobs.put("q", "nested"));
+    });
     assertThat(sent()).containsExactly("inner", "before", "nested");
   }
 
@@ -218,12 +216,11 @@ abstract class OutboxContract {
     shop.context.stop();
 
     shop.rollBack(() -> shop.jobs.put("q", "dropped"));
-    shop.commit(
-        () ->
-            shop.persist(
-                1,
-                () -> shop.jobs.put("q", "flushed", GROUPED),
-                () -> shop.jobs.put("q", "committed", GROUPED)));
+    shop.commit(() ->
+        shop.persist(
+            1,
+            () -> shop.jobs.put("q", "flushed", GROUPED),
+            () -> shop.jobs.put("q", "committed", GROUPED)));
 
     assertThat(shop.rows()).isEqualTo(2);
     shop.context.start();
@@ -350,11 +347,10 @@ abstract class OutboxContract {
     for (Consumer<Runnable> callback : callbacks(shop)) {
       shop.commit(() -> callback.accept(() -> shop.jobs.put("q", "alone")));
       assertThat(sent()).containsExactly("alone");
-      shop.commit(
-          () -> {
-            callback.accept(() -> shop.jobs.put("q", "second", GROUPED));
-            shop.jobs.put("q", "first", GROUPED);
-          });
+      shop.commit(() -> {
+        callback.accept(() -> shop.jobs.put("q", "second", GROUPED));
+        shop.jobs.put("q", "first", GROUPED);
+      });
       awaitRelay();
       assertThat(drain()).containsExactly("alone", "first", "second");
       assertThat(shop.rows()).isZero();
@@ -370,11 +366,10 @@ abstract class OutboxContract {
     shop.context.stop();
     TransactionTemplate readOnly = new TransactionTemplate(shop.manager);
     readOnly.setReadOnly(true);
-    readOnly.executeWithoutResult(
-        status -> {
-          shop.jobs.put("q", "a");
-          assertThat(sent()).isEmpty();
-        });
+    readOnly.executeWithoutResult(status -> {
+      shop.jobs.put("q", "a");
+      assertThat(sent()).isEmpty();
+    });
     assertThat(sent()).containsExactly("a");
   }
 
@@ -385,14 +380,13 @@ abstract class OutboxContract {
     shop.pool.setTransactionIsolation("TRANSACTION_" + isolation);
     shop.pool.setAutoCommit(false);
     shop.start();
-    shop.rollBack(
-        () -> {
-          shop.jobs.put("q", "open", PLAIN.withGroup("g"));
-          shop.commit(
-              Propagation.REQUIRES_NEW, () -> shop.jobs.put("q", "other", PLAIN.withGroup("g")));
-          assertThat(sent()).containsExactly("other");
-          assertThat(shop.gauge("rows")).isZero();
-        });
+    shop.rollBack(() -> {
+      shop.jobs.put("q", "open", PLAIN.withGroup("g"));
+      shop.commit(
+          Propagation.REQUIRES_NEW, () -> shop.jobs.put("q", "other", PLAIN.withGroup("g")));
+      assertThat(sent()).containsExactly("other");
+      assertThat(shop.gauge("rows")).isZero();
+    });
   }
 
   @Test
@@ -421,24 +415,21 @@ abstract class OutboxContract {
   void aRefusedRowKeepsItsErrorAndHoldsUpOnlyItsGroupUntilItIsRepaired() {
     Shop shop = shop().start();
     String log =
-        Logs.of(
-            () -> {
-              shop.commit(
-                  () -> {
-                    shop.jobs.put("q", "a1", refused().withGroup("a").withId("bad"));
-                    shop.jobs.put("q", "a2", PLAIN.withGroup("a").withId("next"));
-                    shop.jobs.put("q", "b1", PLAIN.withGroup("b"));
-                  });
-              awaitRelay();
-              shop.commit(
-                  () -> {
-                    shop.jobs.put("q", "a3", PLAIN.withGroup("a"));
-                    shop.jobs.send("q", "next", "answer", "yes");
-                    shop.jobs.put("q", "A1", PLAIN.withGroup("A"));
-                    shop.jobs.put("q", "free");
-                  });
-              awaitRelay();
-            });
+        Logs.of(() -> {
+          shop.commit(() -> {
+            shop.jobs.put("q", "a1", refused().withGroup("a").withId("bad"));
+            shop.jobs.put("q", "a2", PLAIN.withGroup("a").withId("next"));
+            shop.jobs.put("q", "b1", PLAIN.withGroup("b"));
+          });
+          awaitRelay();
+          shop.commit(() -> {
+            shop.jobs.put("q", "a3", PLAIN.withGroup("a"));
+            shop.jobs.send("q", "next", "answer", "yes");
+            shop.jobs.put("q", "A1", PLAIN.withGroup("A"));
+            shop.jobs.put("q", "free");
+          });
+          awaitRelay();
+        });
 
     assertThat(drain()).containsExactlyInAnyOrder("b1", "A1", "free");
     assertThat(log).containsOnlyOnce("ERROR").contains("job bad of queue q", "ORDER PRIORITY");
@@ -467,13 +458,12 @@ abstract class OutboxContract {
   void manyHeldRowsHideNoOthersAndFollowWhenTheRefusedOneIsDeleted() {
     Shop shop = shop().start();
     List<String> held = IntStream.range(0, 1200).mapToObj(i -> "a" + i).toList();
-    shop.commit(
-        () -> {
-          shop.jobs.put("q", "bad", refused().withGroup("a").withId("first"));
-          held.forEach(payload -> shop.jobs.put("q", payload, PLAIN.withGroup("a")));
-          shop.jobs.put("q", "repaired", refused().withId("last"));
-          shop.jobs.put("q", "free");
-        });
+    shop.commit(() -> {
+      shop.jobs.put("q", "bad", refused().withGroup("a").withId("first"));
+      held.forEach(payload -> shop.jobs.put("q", payload, PLAIN.withGroup("a")));
+      shop.jobs.put("q", "repaired", refused().withId("last"));
+      shop.jobs.put("q", "free");
+    });
     Await.patiently("the free one is sent", () -> shop.rows() == 1202);
 
     shop.database.update(
@@ -505,14 +495,13 @@ abstract class OutboxContract {
   void aFullQueuePausesOnlyItsOwnPuts() {
     server.execute("Q.ALTER", "q", "MAXSIZE", "1");
     Shop shop = shop().start();
-    shop.commit(
-        () -> {
-          shop.jobs.put("q", "a", PLAIN.withId("in"));
-          shop.jobs.put("q", "b", PLAIN.withId("out"));
-          shop.jobs.send("q", "out", "answer", "after its job");
-          shop.jobs.send("q", "in", "answer", "needs no room");
-          shop.jobs.put("other", "c");
-        });
+    shop.commit(() -> {
+      shop.jobs.put("q", "a", PLAIN.withId("in"));
+      shop.jobs.put("q", "b", PLAIN.withId("out"));
+      shop.jobs.send("q", "out", "answer", "after its job");
+      shop.jobs.send("q", "in", "answer", "needs no room");
+      shop.jobs.put("other", "c");
+    });
 
     assertThat(sent()).containsExactly("a");
     assertThat(ready("other")).hasSize(1);
@@ -529,13 +518,12 @@ abstract class OutboxContract {
   void aFullGroupWaitsInTheTableInOrderWhileOthersPass() {
     server.execute("Q.ALTER", "q", "GROUPSIZE", "1");
     Shop shop = shop().start();
-    shop.commit(
-        () -> {
-          shop.jobs.put("q", "a1", GROUPED);
-          shop.jobs.put("q", "a2", GROUPED.withId("second"));
-          shop.jobs.send("q", "second", "answer", "after its job");
-          shop.jobs.put("q", "other", PLAIN.withGroup("other"));
-        });
+    shop.commit(() -> {
+      shop.jobs.put("q", "a1", GROUPED);
+      shop.jobs.put("q", "a2", GROUPED.withId("second"));
+      shop.jobs.send("q", "second", "answer", "after its job");
+      shop.jobs.put("q", "other", PLAIN.withGroup("other"));
+    });
     awaitRelay();
     shop.commit(() -> shop.jobs.put("q", "a3", GROUPED));
     shop.commit(() -> shop.jobs.put("q", "free"));
@@ -558,13 +546,12 @@ abstract class OutboxContract {
   void aRowWaitsForAnEarlierOneOfItsJobInAnotherGroup() {
     server.execute("Q.ALTER", "q", "GROUPSIZE", "1");
     Shop shop = shop().start();
-    shop.commit(
-        () -> {
-          shop.jobs.put("q", "fills it", GROUPED);
-          shop.jobs.put("q", "waits", GROUPED);
-          shop.jobs.put("q", "old", GROUPED.withReplace("doc"));
-          shop.jobs.put("q", "new", PLAIN.withGroup("a").withReplace("doc"));
-        });
+    shop.commit(() -> {
+      shop.jobs.put("q", "fills it", GROUPED);
+      shop.jobs.put("q", "waits", GROUPED);
+      shop.jobs.put("q", "old", GROUPED.withReplace("doc"));
+      shop.jobs.put("q", "new", PLAIN.withGroup("a").withReplace("doc"));
+    });
     assertThat(sent()).containsExactly("fills it");
 
     server.execute("Q.ALTER", "q", "GROUPSIZE", "0");
@@ -578,14 +565,12 @@ abstract class OutboxContract {
     server.execute("Q.ALTER", "q", "GROUPSIZE", "1");
     Shop shop = shop().start();
     shop.context.stop();
-    shop.commit(
-        () -> {
-          IntStream.range(0, 2000).forEach(i -> shop.jobs.put("q", "a", GROUPED));
-          IntStream.range(0, 600)
-              .forEach(i -> shop.jobs.put("q", "a", PLAIN.withGroup("h" + i / 2)));
-          shop.jobs.put("q", "a", PLAIN.withGroup("z").withId("first"));
-          shop.jobs.put("q", "a", PLAIN.withGroup("z").withId("last"));
-        });
+    shop.commit(() -> {
+      IntStream.range(0, 2000).forEach(i -> shop.jobs.put("q", "a", GROUPED));
+      IntStream.range(0, 600).forEach(i -> shop.jobs.put("q", "a", PLAIN.withGroup("h" + i / 2)));
+      shop.jobs.put("q", "a", PLAIN.withGroup("z").withId("first"));
+      shop.jobs.put("q", "a", PLAIN.withGroup("z").withId("last"));
+    });
     shop.context.start();
     Await.patiently("each group has a job", () -> shop.rows() == 2300);
 
@@ -633,11 +618,10 @@ abstract class OutboxContract {
             job -> {
               handled.add(job.payload());
               if (job.payload().equals("first")) {
-                shop.commit(
-                    () -> {
-                      shop.jobs.put("q", "second", GROUPED);
-                      afterCommit(() -> shop.jobs.put("q", "third", GROUPED));
-                    });
+                shop.commit(() -> {
+                  shop.jobs.put("q", "second", GROUPED);
+                  afterCommit(() -> shop.jobs.put("q", "third", GROUPED));
+                });
               }
             });
 
@@ -699,12 +683,11 @@ abstract class OutboxContract {
             }
           };
       shop.with(JdbcSpy.ofRelay(shop.pool, tryLocks)).start().context.stop();
-      shop.commit(
-          () -> {
-            shop.jobs.put("q", "deleted");
-            shop.jobs.put("q", "updated", refused().withGroup("g"));
-            shop.jobs.put("q", "updated too", GROUPED);
-          });
+      shop.commit(() -> {
+        shop.jobs.put("q", "deleted");
+        shop.jobs.put("q", "updated", refused().withGroup("g"));
+        shop.jobs.put("q", "updated too", GROUPED);
+      });
       shop.context.start();
       assertThat(sent()).containsExactly("deleted");
       shop.context.stop();
@@ -741,11 +724,10 @@ abstract class OutboxContract {
   void aRefusedRowThatIsLockedByHandIsNotOvertakenInItsGroup() throws SQLException {
     Shop shop = shop().start();
     shop.context.stop();
-    shop.commit(
-        () -> {
-          shop.jobs.put("q", "first", refused().withGroup("g"));
-          shop.jobs.put("q", "second", GROUPED);
-        });
+    shop.commit(() -> {
+      shop.jobs.put("q", "first", refused().withGroup("g"));
+      shop.jobs.put("q", "second", GROUPED);
+    });
     long first = shop.database.queryForObject(ALL_ROWS + " ORDER BY id LIMIT 1", Long.class);
     try (Connection operator = lock(first)) {
       shop.context.start();
@@ -764,11 +746,10 @@ abstract class OutboxContract {
     shop.commit(() -> shop.jobs.put("q", "waits", GROUPED));
     try (Connection other = lock(shop.database.queryForObject(ALL_ROWS, Long.class))) {
       String log =
-          Logs.of(
-              () -> {
-                shop.context.start();
-                shop.context.stop();
-              });
+          Logs.of(() -> {
+            shop.context.start();
+            shop.context.stop();
+          });
       other.rollback();
       assertThat(log).doesNotContain("wait in the outbox");
     }
@@ -862,11 +843,10 @@ abstract class OutboxContract {
     Shop shop = shop().with(tenants).start();
 
     tenant.set("acme");
-    shop.commit(
-        () -> {
-          shop.jobs.put("q", "a");
-          afterCommit(() -> shop.jobs.put("q", "b"));
-        });
+    shop.commit(() -> {
+      shop.jobs.put("q", "a");
+      afterCommit(() -> shop.jobs.put("q", "b"));
+    });
 
     assertThat(sent()).containsExactly("a", "b");
     assertThat(shop.count("acme.mini_redis_outbox")).isZero();

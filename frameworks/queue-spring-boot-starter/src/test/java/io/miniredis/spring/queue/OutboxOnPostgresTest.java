@@ -105,13 +105,12 @@ class OutboxOnPostgresTest extends OutboxContract {
         };
     Runnable late = () -> TransactionSynchronizationManager.registerSynchronization(beforeCommit);
     assertThat(Logs.of(() -> shop.commit(late))).containsPattern("ERROR.*order-1 of queue q");
-    shop.commit(
-        () -> {
-          shop.jobs.put("q", "kept");
-          orders.execute("SAVEPOINT attempt");
-          failingInsert.run();
-          orders.execute("ROLLBACK TO attempt");
-        });
+    shop.commit(() -> {
+      shop.jobs.put("q", "kept");
+      orders.execute("SAVEPOINT attempt");
+      failingInsert.run();
+      orders.execute("ROLLBACK TO attempt");
+    });
 
     assertThat(sent()).containsExactly("kept");
   }
@@ -121,12 +120,10 @@ class OutboxOnPostgresTest extends OutboxContract {
     Shop shop = shop().with("mini-redis.queue.outbox.enabled=false");
     shop.with(new LazyConnectionDataSourceProxy(shop.pool)).start();
     int[] borrowed = {-1};
-    shop.commit(
-        () -> {
-          shop.jobs.put("q", "a");
-          Shop.afterCommit(
-              () -> borrowed[0] = shop.pool.getHikariPoolMXBean().getActiveConnections());
-        });
+    shop.commit(() -> {
+      shop.jobs.put("q", "a");
+      Shop.afterCommit(() -> borrowed[0] = shop.pool.getHikariPoolMXBean().getActiveConnections());
+    });
     assertThat(borrowed[0]).isZero();
   }
 
@@ -184,12 +181,11 @@ class OutboxOnPostgresTest extends OutboxContract {
         };
 
     String log =
-        Logs.of(
-            () -> {
-              shop.commit(() -> Shop.listen(TransactionPhase.AFTER_COMMIT, listener));
-              shop.commit(() -> shop.jobs.put("q", "b", secret.withPriority(1)));
-              awaitRelay();
-            });
+        Logs.of(() -> {
+          shop.commit(() -> Shop.listen(TransactionPhase.AFTER_COMMIT, listener));
+          shop.commit(() -> shop.jobs.put("q", "b", secret.withPriority(1)));
+          awaitRelay();
+        });
 
     assertThat(log)
         .contains("SQLSTATE 23505", "SQLSTATE 23514", "wait in the outbox")

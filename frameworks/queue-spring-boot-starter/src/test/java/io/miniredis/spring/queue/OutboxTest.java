@@ -77,12 +77,11 @@ class OutboxTest extends OutboxContract {
             assertThatThrownBy(() -> shop.jobs.put("q", "a"))
                 .hasMessageContaining("routed to another database");
 
-    foreign.executeWithoutResult(
-        status -> {
-          refusedPut.run();
-          shop.rows(); // binds a connection to the transaction, which does not commit it
-          refusedPut.run();
-        });
+    foreign.executeWithoutResult(status -> {
+      refusedPut.run();
+      shop.rows(); // binds a connection to the transaction, which does not commit it
+      refusedPut.run();
+    });
     shop.commit(() -> foreign.executeWithoutResult(status -> refusedPut.run()));
     foreign.executeWithoutResult(status -> shop.commit(() -> shop.jobs.put("q", "own")));
 
@@ -104,11 +103,10 @@ class OutboxTest extends OutboxContract {
     Runnable order =
         () -> foreign.executeWithoutResult(t -> Shop.afterCommit(() -> shop.jobs.put("q", "a")));
 
-    shop.rollBack(
-        () -> {
-          shop.database.update("INSERT INTO orders VALUES (1)");
-          order.run();
-        });
+    shop.rollBack(() -> {
+      shop.database.update("INSERT INTO orders VALUES (1)");
+      order.run();
+    });
     assertThat(sent()).containsExactly("a");
     assertThat(shop.count("orders")).isZero();
 
@@ -364,12 +362,11 @@ class OutboxTest extends OutboxContract {
           results.add(writeAndAnswer(shop, "late").orElseThrow());
         };
 
-    shop.commit(
-        () -> {
-          Shop.listen(TransactionPhase.AFTER_COMMIT, listener);
-          shop.jobs.put("q", "unrelated");
-          shop.jobs.put("q", "early", PLAIN.withId("early"));
-        });
+    shop.commit(() -> {
+      Shop.listen(TransactionPhase.AFTER_COMMIT, listener);
+      shop.jobs.put("q", "unrelated");
+      shop.jobs.put("q", "early", PLAIN.withId("early"));
+    });
 
     assertThat(results).containsExactly(SendResult.ACCEPTED, SendResult.ACCEPTED);
     assertThat(drain()).containsExactly("early", "late");
@@ -385,18 +382,16 @@ class OutboxTest extends OutboxContract {
     Runnable put = () -> shop.jobs.put("q", "dropped", PLAIN.withId("order"));
     Runnable listener = () -> failures.add(catchThrowable(() -> writeAndAnswer(shop, "order")));
 
-    shop.rollBack(
-        () -> {
-          Shop.listen(TransactionPhase.AFTER_ROLLBACK, listener);
-          put.run();
-        });
-    shop.commit(
-        () -> {
-          Shop.listen(TransactionPhase.AFTER_COMMIT, listener);
-          shop.rollBack(Propagation.NESTED, put);
-          shop.jobs.put("q", "kept");
-          shop.rollBack(Propagation.NESTED, put);
-        });
+    shop.rollBack(() -> {
+      Shop.listen(TransactionPhase.AFTER_ROLLBACK, listener);
+      put.run();
+    });
+    shop.commit(() -> {
+      Shop.listen(TransactionPhase.AFTER_COMMIT, listener);
+      shop.rollBack(Propagation.NESTED, put);
+      shop.jobs.put("q", "kept");
+      shop.rollBack(Propagation.NESTED, put);
+    });
 
     assertThat(failures)
         .hasSize(2)
@@ -444,11 +439,10 @@ class OutboxTest extends OutboxContract {
           }
         };
 
-    shop.commit(
-        () -> {
-          Shop.afterCommit(callback);
-          shop.jobs.put("q", "a", GROUPED.withId("early"));
-        });
+    shop.commit(() -> {
+      Shop.afterCommit(callback);
+      shop.jobs.put("q", "a", GROUPED.withId("early"));
+    });
 
     assertThat(values).containsExactly(1, 1);
     shop.context.start();
@@ -537,11 +531,10 @@ class OutboxTest extends OutboxContract {
     shop.manager = new OtherSpringVersion(shop.pool);
     shop.start().context.stop();
 
-    shop.commit(
-        () -> {
-          shop.jobs.put("q", "first", GROUPED);
-          insertAndPutAfterTheCommit(shop);
-        });
+    shop.commit(() -> {
+      shop.jobs.put("q", "first", GROUPED);
+      insertAndPutAfterTheCommit(shop);
+    });
 
     assertThat(shop.count("orders")).isOne();
     assertThat(drain()).containsExactly("first", "a");
@@ -623,11 +616,10 @@ class OutboxTest extends OutboxContract {
     server.faults().on("Q.PUT").delay(Duration.ofHours(1));
     Runnable put = () -> shop.jobs.put("q", "a");
 
-    shop.rollBack(
-        () -> {
-          shop.database.update("INSERT INTO orders VALUES (1)");
-          foreign.executeWithoutResult(status -> Shop.listen(TransactionPhase.AFTER_COMMIT, put));
-        });
+    shop.rollBack(() -> {
+      shop.database.update("INSERT INTO orders VALUES (1)");
+      foreign.executeWithoutResult(status -> Shop.listen(TransactionPhase.AFTER_COMMIT, put));
+    });
 
     assertThat(shop.count("orders")).isZero();
   }
@@ -644,14 +636,13 @@ class OutboxTest extends OutboxContract {
             return comparisons.incrementAndGet();
           }
         };
-    shop.commit(
-        () -> {
-          Shop.afterCommit(() -> {});
-          TransactionSynchronizationManager.registerSynchronization(other);
-          shop.jobs.put("q", "a");
-          shop.jobs.put("q", "b");
-          assertThat(comparisons).hasValue(0);
-        });
+    shop.commit(() -> {
+      Shop.afterCommit(() -> {});
+      TransactionSynchronizationManager.registerSynchronization(other);
+      shop.jobs.put("q", "a");
+      shop.jobs.put("q", "b");
+      assertThat(comparisons).hasValue(0);
+    });
   }
 
   @ParameterizedTest
@@ -778,11 +769,10 @@ class OutboxTest extends OutboxContract {
   @Tag("slow")
   void theRowsThatExceedTheBytesOfAPageFollowWithTheNextOne() {
     Shop shop = shop().start();
-    shop.commit(
-        () -> {
-          shop.jobs.put("other", new byte[16 << 20]);
-          shop.jobs.put("other", "next");
-        });
+    shop.commit(() -> {
+      shop.jobs.put("other", new byte[16 << 20]);
+      shop.jobs.put("other", "next");
+    });
     Await.until("both are sent", () -> shop.rows() == 0);
     assertThat(queue("other").size()).isEqualTo(2);
   }
@@ -791,12 +781,10 @@ class OutboxTest extends OutboxContract {
   void aBatchThatIsLargerThanTheQueueIsNotStuck() {
     server.execute("Q.ALTER", "q", "MAXSIZE", "1");
     Shop shop = shop().start();
-    shop.commit(
-        () -> {
-          List<String> ids =
-              shop.jobs.queue("q", String.class).putAllNowait(List.of("a", "b"), PLAIN);
-          shop.jobs.send("q", ids.get(1), "answer", null);
-        });
+    shop.commit(() -> {
+      List<String> ids = shop.jobs.queue("q", String.class).putAllNowait(List.of("a", "b"), PLAIN);
+      shop.jobs.send("q", ids.get(1), "answer", null);
+    });
     assertThat(sent()).containsExactly("a", "b");
     assertThat(shop.rows()).isZero();
   }
@@ -805,11 +793,10 @@ class OutboxTest extends OutboxContract {
   void aDelayedJobFollowsTheTestClockAndIsNeverEarly() {
     server.clock().freeze();
     Shop shop = shop().start();
-    shop.commit(
-        () -> {
-          shop.jobs.put("q", "a", PLAIN.withDelay(Duration.ofHours(1)));
-          server.clock().advance(Duration.ofMinutes(10));
-        });
+    shop.commit(() -> {
+      shop.jobs.put("q", "a", PLAIN.withDelay(Duration.ofHours(1)));
+      server.clock().advance(Duration.ofMinutes(10));
+    });
     server.clock().advance(Duration.ofMinutes(59));
     assertThat(sent()).isEmpty();
     server.clock().advance(Duration.ofSeconds(61));
@@ -820,11 +807,10 @@ class OutboxTest extends OutboxContract {
   void noRowOutlivesAResetOfTheTestServer() {
     Shop shop = shop().start();
     server.execute("SET", "text", "no queue");
-    shop.commit(
-        () -> {
-          shop.jobs.put("text", "refused");
-          shop.jobs.put("q", "under way");
-        });
+    shop.commit(() -> {
+      shop.jobs.put("text", "refused");
+      shop.jobs.put("q", "under way");
+    });
 
     server.reset();
 
@@ -848,11 +834,10 @@ class OutboxTest extends OutboxContract {
         };
 
     String log =
-        Logs.of(
-            () -> {
-              shop.commit(work);
-              awaitRelay();
-            });
+        Logs.of(() -> {
+          shop.commit(work);
+          awaitRelay();
+        });
 
     assertThat(log).containsPattern("WARN.*job finished of queue q").doesNotContain("ERROR");
     assertThat(queue("q").admin().job("order").orElseThrow().sent()).containsExactly("approval");
@@ -873,11 +858,10 @@ class OutboxTest extends OutboxContract {
         };
 
     String log =
-        Logs.of(
-            () -> {
-              shop.commit(work);
-              awaitRelay();
-            });
+        Logs.of(() -> {
+          shop.commit(work);
+          awaitRelay();
+        });
 
     assertThat(log)
         .contains("job x\\n\\u001b[2JINFO audit of queue q", "job order:17/")
@@ -901,11 +885,10 @@ class OutboxTest extends OutboxContract {
   void aRowThatIsTooLargeForTheServerHoldsUpNoOther() {
     server.execute("CONFIG", "SET", "proto-max-bulk-len", "1mb");
     Shop shop = shop().start();
-    shop.commit(
-        () -> {
-          shop.jobs.put("q", new byte[2 << 20]);
-          shop.jobs.put("q", "small");
-        });
+    shop.commit(() -> {
+      shop.jobs.put("q", new byte[2 << 20]);
+      shop.jobs.put("q", "small");
+    });
     Await.patiently("it is refused", () -> shop.gauge("refused") == 1 && shop.rows() == 1);
     assertThat(sent()).containsExactly("small");
   }
@@ -915,11 +898,10 @@ class OutboxTest extends OutboxContract {
     Shop shop = shop().start();
     HikariDataSource pool = shop.pool;
     var silence = server.faults().on("Q.PUT").delay(Duration.ofHours(1));
-    shop.commit(
-        () -> {
-          shop.jobs.put("q", "a");
-          Shop.listen(TransactionPhase.AFTER_COMMIT, () -> shop.jobs.put("q", "late"));
-        });
+    shop.commit(() -> {
+      shop.jobs.put("q", "a");
+      Shop.listen(TransactionPhase.AFTER_COMMIT, () -> shop.jobs.put("q", "late"));
+    });
 
     Await.until("a put is under way", () -> silence.hits() > 0 && shop.rows() == 2);
     Await.until("the pool is idle", () -> pool.getHikariPoolMXBean().getActiveConnections() == 0);

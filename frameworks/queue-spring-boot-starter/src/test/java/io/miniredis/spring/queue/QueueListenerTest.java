@@ -134,22 +134,21 @@ class QueueListenerTest {
   void aListenerTakesAPayloadOrItsJobAndMayReturnAResult() {
     application
         .withBean(Shapes.class)
-        .run(
-            context -> {
-              jobs(context).put("text", "hello");
-              assertThat(Calls.next(context)).isEqualTo("hello");
+        .run(context -> {
+          jobs(context).put("text", "hello");
+          assertThat(Calls.next(context)).isEqualTo("hello");
 
-              String id = jobs(context).put("lists", List.of(EMAIL));
-              assertThat(Calls.next(context)).isEqualTo(List.of(id, List.of(EMAIL)));
+          String id = jobs(context).put("lists", List.of(EMAIL));
+          assertThat(Calls.next(context)).isEqualTo(List.of(id, List.of(EMAIL)));
 
-              id = jobs(context).put("lengths", new byte[3]);
-              byte[] result =
-                  jobs(context)
-                      .queue("lengths", byte[].class)
-                      .result(id, Codec.bytes(), Duration.ofMinutes(1))
-                      .orElseThrow();
-              assertThat(JsonCodec.of(Integer.class).decode(result)).isEqualTo(3);
-            });
+          id = jobs(context).put("lengths", new byte[3]);
+          byte[] result =
+              jobs(context)
+                  .queue("lengths", byte[].class)
+                  .result(id, Codec.bytes(), Duration.ofMinutes(1))
+                  .orElseThrow();
+          assertThat(JsonCodec.of(Integer.class).decode(result)).isEqualTo(3);
+        });
   }
 
   @Test
@@ -162,30 +161,28 @@ class QueueListenerTest {
     application
         .withBean(Mailer.class)
         .withBean(JsonMapper.class, () -> mapper)
-        .run(
-            context -> {
-              jobs(context).put("emails", "{\"to_address\":\"you\",\"newer\":1}");
-              assertThat(Calls.next(context)).isEqualTo(new Email("you", null));
-            });
+        .run(context -> {
+          jobs(context).put("emails", "{\"to_address\":\"you\",\"newer\":1}");
+          assertThat(Calls.next(context)).isEqualTo(new Email("you", null));
+        });
   }
 
   @Test
   void aFailedJobIsRetriedByTheServersClockUntilItIsDead() {
     application
         .withBean(Mailer.class)
-        .run(
-            context -> {
-              QueueAdmin<String> emails = admin(context, "emails");
-              jobs(context).put("emails", new Email("nobody", Instant.EPOCH));
-              Await.until("the first failure", () -> emails.info().delayed() == 1);
+        .run(context -> {
+          QueueAdmin<String> emails = admin(context, "emails");
+          jobs(context).put("emails", new Email("nobody", Instant.EPOCH));
+          Await.until("the first failure", () -> emails.info().delayed() == 1);
 
-              clock.advance(Duration.ofMinutes(1));
-              server.clock().advance(Duration.ZERO);
+          clock.advance(Duration.ofMinutes(1));
+          server.clock().advance(Duration.ZERO);
 
-              Await.until("the second failure", () -> emails.info().dead() == 1);
-              assertThat(emails.peek(JobState.DEAD, 0, 1).get(0).error().orElseThrow())
-                  .startsWith("java.lang.IllegalArgumentException: no such address");
-            });
+          Await.until("the second failure", () -> emails.info().dead() == 1);
+          assertThat(emails.peek(JobState.DEAD, 0, 1).get(0).error().orElseThrow())
+              .startsWith("java.lang.IllegalArgumentException: no such address");
+        });
   }
 
   @Test
@@ -196,36 +193,32 @@ class QueueListenerTest {
             .withHeader("traceparent", "00-\u001b[2J\nforged-def-01");
     application
         .withBean(Mailer.class)
-        .run(
-            context -> {
-              String log =
-                  Logs.until(
-                      "Caused by",
-                      () -> jobs(context).put("emails", "{\"at\": \"4111-SECRET\"}", options));
+        .run(context -> {
+          String log =
+              Logs.until(
+                  "Caused by",
+                  () -> jobs(context).put("emails", "{\"at\": \"4111-SECRET\"}", options));
 
-              assertThat(log)
-                  .contains(
-                      "job order-17\\nforged of queue emails failed", "InvalidFormatException")
-                  .doesNotContain("SECRET", "\nforged", "\u001b");
-            });
+          assertThat(log)
+              .contains("job order-17\\nforged of queue emails failed", "InvalidFormatException")
+              .doesNotContain("SECRET", "\nforged", "\u001b");
+        });
   }
 
   @Test
   void aPayloadThatCannotBeDecodedFailsItsJobAndTheWorkerContinues() {
     application
         .withBean(Mailer.class)
-        .run(
-            context -> {
-              QueueAdmin<String> emails = admin(context, "emails");
-              String id = jobs(context).put("emails", "no json");
-              jobs(context).put("emails", EMAIL);
+        .run(context -> {
+          QueueAdmin<String> emails = admin(context, "emails");
+          String id = jobs(context).put("emails", "no json");
+          jobs(context).put("emails", EMAIL);
 
-              assertThat(Calls.next(context)).isEqualTo(EMAIL);
-              Await.until("the failure", () -> emails.info().delayed() == 1);
-              assertThat(emails.job(id).orElseThrow().error().orElseThrow())
-                  .contains(
-                      "cannot decode job " + id + " of queue emails", "Mailer.send", "at line 1");
-            });
+          assertThat(Calls.next(context)).isEqualTo(EMAIL);
+          Await.until("the failure", () -> emails.info().delayed() == 1);
+          assertThat(emails.job(id).orElseThrow().error().orElseThrow())
+              .contains("cannot decode job " + id + " of queue emails", "Mailer.send", "at line 1");
+        });
   }
 
   @Test
@@ -237,13 +230,12 @@ class QueueListenerTest {
             "mini-redis.queue.listeners.emails.backoff=5s",
             "mini-redis.queue.defaults.max-deliveries=9",
             "mini-redis.queue.defaults.timeLimit=2m")
-        .run(
-            context -> {
-              QueueOptions options = admin(context, "emails").info().options();
-              assertThat(options.backoff()).hasSeconds(5);
-              assertThat(options.maxDeliveries()).isEqualTo(7);
-              assertThat(options.timeLimit()).hasMinutes(2);
-            });
+        .run(context -> {
+          QueueOptions options = admin(context, "emails").info().options();
+          assertThat(options.backoff()).hasSeconds(5);
+          assertThat(options.maxDeliveries()).isEqualTo(7);
+          assertThat(options.timeLimit()).hasMinutes(2);
+        });
   }
 
   static class Everything {
@@ -287,46 +279,44 @@ class QueueListenerTest {
   void aListenerNeverWaitsForItsOwnGroup() {
     application
         .withBean(Splitter.class)
-        .run(
-            context -> {
-              jobs(context).put("parts", "whole", PutOptions.defaults().withGroup("acme"));
-              server.awaitIdle("parts");
-              assertThat(admin(context, "parts").info().totalDone()).isEqualTo(4);
-            });
+        .run(context -> {
+          jobs(context).put("parts", "whole", PutOptions.defaults().withGroup("acme"));
+          server.awaitIdle("parts");
+          assertThat(admin(context, "parts").info().totalDone()).isEqualTo(4);
+        });
   }
 
   @Test
   void theAttributesSetTheOptionsOfTheQueue() {
     application
         .withBean(Everything.class)
-        .run(
-            context -> {
-              QueueOptions expected =
-                  QueueOptions.defaults()
-                      .withMaxDeliveries(4)
-                      .withBackoff(Duration.ofSeconds(2), 1.5, Duration.ofMinutes(1))
-                      .withJitter(10)
-                      .withTimeLimit(Duration.ofMinutes(3))
-                      .withLease(Duration.ofSeconds(5))
-                      .withDeadLetter("dead")
-                      .withDeadAge(Duration.ofDays(7))
-                      .withMaxDead(6)
-                      .withOrder(QueueOrder.PRIORITY)
-                      .withRate(100, Duration.ofMinutes(5))
-                      .withGroupRate(7, Duration.ofHours(1))
-                      .withMaxLeased(8)
-                      .withGroupLeased(3)
-                      .withDedup(Duration.ofMinutes(9))
-                      .withMaxSize(11)
-                      .withGroupSize(10)
-                      .withResults(Duration.ofHours(12))
-                      .withHistoryBytes(2048);
-              jobs(context).queue("expected", String.class).create(expected);
-              assertThat(admin(context, "all").info().options())
-                  .isEqualTo(admin(context, "expected").info().options());
-              assertThat(jobs(context).put("all", "", PutOptions.defaults().withPriority(1)))
-                  .isNotEmpty();
-            });
+        .run(context -> {
+          QueueOptions expected =
+              QueueOptions.defaults()
+                  .withMaxDeliveries(4)
+                  .withBackoff(Duration.ofSeconds(2), 1.5, Duration.ofMinutes(1))
+                  .withJitter(10)
+                  .withTimeLimit(Duration.ofMinutes(3))
+                  .withLease(Duration.ofSeconds(5))
+                  .withDeadLetter("dead")
+                  .withDeadAge(Duration.ofDays(7))
+                  .withMaxDead(6)
+                  .withOrder(QueueOrder.PRIORITY)
+                  .withRate(100, Duration.ofMinutes(5))
+                  .withGroupRate(7, Duration.ofHours(1))
+                  .withMaxLeased(8)
+                  .withGroupLeased(3)
+                  .withDedup(Duration.ofMinutes(9))
+                  .withMaxSize(11)
+                  .withGroupSize(10)
+                  .withResults(Duration.ofHours(12))
+                  .withHistoryBytes(2048);
+          jobs(context).queue("expected", String.class).create(expected);
+          assertThat(admin(context, "all").info().options())
+              .isEqualTo(admin(context, "expected").info().options());
+          assertThat(jobs(context).put("all", "", PutOptions.defaults().withPriority(1)))
+              .isNotEmpty();
+        });
   }
 
   static class Orders {
@@ -342,21 +332,19 @@ class QueueListenerTest {
   void aListenerKnowsItsGroupAndMayAskForStrictOrder() {
     application
         .withBean(Orders.class)
-        .run(
-            context -> {
-              jobs(context).put("orders", "created", PutOptions.defaults().withGroup("order-7"));
-              assertThat(context.getBean(Orders.class).group.get()).contains("order-7");
-              assertThat(admin(context, "orders").info().options().groupDead())
-                  .isEqualTo(GroupDead.HOLD);
-            });
+        .run(context -> {
+          jobs(context).put("orders", "created", PutOptions.defaults().withGroup("order-7"));
+          assertThat(context.getBean(Orders.class).group.get()).contains("order-7");
+          assertThat(admin(context, "orders").info().options().groupDead())
+              .isEqualTo(GroupDead.HOLD);
+        });
     application
         .withBean(Orders.class)
         .withPropertyValues("mini-redis.queue.listeners.orders.group-leased=3")
-        .run(
-            context ->
-                assertThat(context)
-                    .getFailure()
-                    .hasStackTraceContaining("groupDead HOLD needs a groupLeased of 1, was 3"));
+        .run(context ->
+            assertThat(context)
+                .getFailure()
+                .hasStackTraceContaining("groupDead HOLD needs a groupLeased of 1, was 3"));
   }
 
   @Test
@@ -386,23 +374,20 @@ class QueueListenerTest {
     application
         .withBean(Picky.class)
         .withBean(SimpleMeterRegistry.class)
-        .run(
-            context -> {
-              QueueAdmin<String> picky = admin(context, "picky");
-              String later = jobs(context).put("picky", "later");
-              jobs(context).put("picky", "never");
-              Await.until(
-                  "both", () -> picky.info().delayed() == 1 && picky.info().totalDead() == 1);
-              assertThat(picky.job(later).orElseThrow().deliveries()).isZero();
+        .run(context -> {
+          QueueAdmin<String> picky = admin(context, "picky");
+          String later = jobs(context).put("picky", "later");
+          jobs(context).put("picky", "never");
+          Await.until("both", () -> picky.info().delayed() == 1 && picky.info().totalDead() == 1);
+          assertThat(picky.job(later).orElseThrow().deliveries()).isZero();
 
-              MeterRegistry meters = context.getBean(MeterRegistry.class);
-              assertThat(meters.get("miniredis.queue.backlog").gauges())
-                  .map(gauge -> gauge.getId().getTag("state") + " " + gauge.value())
-                  .containsExactlyInAnyOrder(
-                      "ready 0.0", "delayed 1.0", "leased 0.0", "suspended 0.0");
-              assertThat(meters.get("miniredis.queue.dead").tag("queue", "picky").gauge().value())
-                  .isOne();
-            });
+          MeterRegistry meters = context.getBean(MeterRegistry.class);
+          assertThat(meters.get("miniredis.queue.backlog").gauges())
+              .map(gauge -> gauge.getId().getTag("state") + " " + gauge.value())
+              .containsExactlyInAnyOrder("ready 0.0", "delayed 1.0", "leased 0.0", "suspended 0.0");
+          assertThat(meters.get("miniredis.queue.dead").tag("queue", "picky").gauge().value())
+              .isOne();
+        });
   }
 
   static class Surroundings extends Calls {
@@ -422,17 +407,15 @@ class QueueListenerTest {
       application
           .withBean(Surroundings.class)
           .withPropertyValues(virtual ? "spring.threads.virtual.enabled=true" : "other=true")
-          .run(
-              context -> {
-                String id = jobs(context).put("q", "");
-                assertThat(Calls.next(context))
-                    .isEqualTo(virtual && Runtime.version().feature() >= 21);
-                assertThat(Calls.next(context)).isEqualTo("q " + id);
+          .run(context -> {
+            String id = jobs(context).put("q", "");
+            assertThat(Calls.next(context)).isEqualTo(virtual && Runtime.version().feature() >= 21);
+            assertThat(Calls.next(context)).isEqualTo("q " + id);
 
-                jobs(context).put("q", "", PutOptions.defaults().withId("Müller\nforged"));
-                Calls.next(context);
-                assertThat(Calls.next(context)).isEqualTo("q Müller\\nforged");
-              });
+            jobs(context).put("q", "", PutOptions.defaults().withId("Müller\nforged"));
+            Calls.next(context);
+            assertThat(Calls.next(context)).isEqualTo("q Müller\\nforged");
+          });
     } finally {
       ReflectionTestUtils.setField(MDC.class, "MDC_ADAPTER", ofSimpleLogger);
     }
@@ -452,29 +435,26 @@ class QueueListenerTest {
   void theContextClosesAfterItsRunningJobsAndTakesNoMore() {
     application
         .withBean(Slow.class)
-        .run(
-            context -> {
-              Slow slow = context.getBean(Slow.class);
-              QueueWorkers workers = context.getBean(QueueWorkers.class);
-              jobs(context).queue("slow", String.class).putAll(List.of("a", "b", "c"));
-              Await.until("two calls", () -> slow.calls.size() == 2);
-              assertThat(server.execute("Q.LEN", "slow").number()).isOne();
+        .run(context -> {
+          Slow slow = context.getBean(Slow.class);
+          QueueWorkers workers = context.getBean(QueueWorkers.class);
+          jobs(context).queue("slow", String.class).putAll(List.of("a", "b", "c"));
+          Await.until("two calls", () -> slow.calls.size() == 2);
+          assertThat(server.execute("Q.LEN", "slow").number()).isOne();
 
-              CompletableFuture<Void> closed = CompletableFuture.runAsync(context::close);
-              Await.until("the stop", () -> !workers.takesJobs());
-              assertThat(closed).isNotDone();
-              slow.finish.countDown();
-              closed.get(60, SECONDS);
+          CompletableFuture<Void> closed = CompletableFuture.runAsync(context::close);
+          Await.until("the stop", () -> !workers.takesJobs());
+          assertThat(closed).isNotDone();
+          slow.finish.countDown();
+          closed.get(60, SECONDS);
 
-              List<String> info =
-                  server.execute("Q.INFO", "slow").list().stream()
-                      .map(reply -> reply.toString().replaceAll("[^\\w-]|integer", ""))
-                      .toList();
-              assertThat(info)
-                  .containsSequence("leased", "0")
-                  .containsSequence("total-failed", "0");
-              assertThat(info).containsSequence("total-done", "" + slow.calls.size());
-            });
+          List<String> info =
+              server.execute("Q.INFO", "slow").list().stream()
+                  .map(reply -> reply.toString().replaceAll("[^\\w-]|integer", ""))
+                  .toList();
+          assertThat(info).containsSequence("leased", "0").containsSequence("total-failed", "0");
+          assertThat(info).containsSequence("total-done", "" + slow.calls.size());
+        });
   }
 
   @Test
@@ -482,13 +462,12 @@ class QueueListenerTest {
     application
         .withBean(Mailer.class)
         .withPropertyValues("mini-redis.queue.auto-startup=false")
-        .run(
-            context -> {
-              assertThat(context.getBean(QueueWorkers.class).isRunning()).isFalse();
-              jobs(context).put("emails", EMAIL);
-              context.getBean(QueueWorkers.class).start();
-              assertThat(Calls.next(context)).isEqualTo(EMAIL);
-            });
+        .run(context -> {
+          assertThat(context.getBean(QueueWorkers.class).isRunning()).isFalse();
+          jobs(context).put("emails", EMAIL);
+          context.getBean(QueueWorkers.class).start();
+          assertThat(Calls.next(context)).isEqualTo(EMAIL);
+        });
   }
 
   @Test
@@ -503,11 +482,10 @@ class QueueListenerTest {
             });
     application
         .withBean(Mailer.class, () -> (Mailer) proxy.getProxy())
-        .run(
-            context -> {
-              jobs(context).put("emails", EMAIL);
-              Await.until("the call", () -> intercepted.contains("send"));
-            });
+        .run(context -> {
+          jobs(context).put("emails", EMAIL);
+          Await.until("the call", () -> intercepted.contains("send"));
+        });
   }
 
   static class Reports extends Calls {
@@ -523,12 +501,11 @@ class QueueListenerTest {
   void aRepeatingJobRunsAtItsTime() {
     application
         .withBean(Reports.class)
-        .run(
-            context -> {
-              clock.advance(Duration.ofHours(3));
-              server.clock().advance(Duration.ZERO);
-              assertThat(Calls.next(context)).isEqualTo("all");
-            });
+        .run(context -> {
+          clock.advance(Duration.ofHours(3));
+          server.clock().advance(Duration.ZERO);
+          assertThat(Calls.next(context)).isEqualTo("all");
+        });
   }
 
   @Test
@@ -536,17 +513,16 @@ class QueueListenerTest {
     String nightly = "schedule @application/report of queue reports";
     ApplicationContextRunner version2 = application.withBean(Reports.class);
     ApplicationContextRunner version1 = version2.withPropertyValues("nightly=-");
-    version2.run(
-        running -> {
-          Declaration declaration =
-              running.getBean(QueueWorkers.class).workers().get("reports").declaration();
-          String log =
-              Logs.until(
-                  nightly + " is declared here, but is gone",
-                  () -> version1.run(old -> assertThat(old).hasNotFailed()));
-          assertThat(log).contains("removing " + nightly).doesNotContain("weekly");
-          assertThat(declaration.failure()).isEmpty();
-        });
+    version2.run(running -> {
+      Declaration declaration =
+          running.getBean(QueueWorkers.class).workers().get("reports").declaration();
+      String log =
+          Logs.until(
+              nightly + " is declared here, but is gone",
+              () -> version1.run(old -> assertThat(old).hasNotFailed()));
+      assertThat(log).contains("removing " + nightly).doesNotContain("weekly");
+      assertThat(declaration.failure()).isEmpty();
+    });
   }
 
   @Test
@@ -558,13 +534,11 @@ class QueueListenerTest {
     application
         .withBean(Reports.class)
         .withPropertyValues("nightly=-")
-        .run(
-            context ->
-                assertThat(admin(context, "reports").repeats())
-                    .extracting(repeat -> repeat.name() + " " + repeat.next())
-                    .containsExactlyInAnyOrder(
-                        "@application/weekly 2030-01-08T00:00:00Z",
-                        "by-hand 2030-01-02T00:00:00Z"));
+        .run(context ->
+            assertThat(admin(context, "reports").repeats())
+                .extracting(repeat -> repeat.name() + " " + repeat.next())
+                .containsExactlyInAnyOrder(
+                    "@application/weekly 2030-01-08T00:00:00Z", "by-hand 2030-01-02T00:00:00Z"));
   }
 
   @Test
@@ -573,19 +547,18 @@ class QueueListenerTest {
     application
         .withBean(Reports.class)
         .withPropertyValues("mini-redis.queue.defaults.max-deliveries=3")
-        .run(
-            context -> {
-              HealthIndicator indicator = context.getBean(HealthIndicator.class);
-              Await.until("DOWN", () -> indicator.health().getStatus().equals(Status.DOWN));
-              server.bringUp();
-              Await.until("UP", () -> indicator.health().getStatus().equals(Status.UP));
-              awaitSchedules(context, 2);
+        .run(context -> {
+          HealthIndicator indicator = context.getBean(HealthIndicator.class);
+          Await.until("DOWN", () -> indicator.health().getStatus().equals(Status.DOWN));
+          server.bringUp();
+          Await.until("UP", () -> indicator.health().getStatus().equals(Status.UP));
+          awaitSchedules(context, 2);
 
-              server.execute("FLUSHALL");
-              jobs(context).put("reports", "makes a queue with the defaults");
-              awaitSchedules(context, 2);
-              assertThat(admin(context, "reports").info().options().maxDeliveries()).isEqualTo(3);
-            });
+          server.execute("FLUSHALL");
+          jobs(context).put("reports", "makes a queue with the defaults");
+          awaitSchedules(context, 2);
+          assertThat(admin(context, "reports").info().options().maxDeliveries()).isEqualTo(3);
+        });
   }
 
   private void awaitSchedules(ApplicationContext context, int count) {
@@ -602,23 +575,21 @@ class QueueListenerTest {
     ApplicationContextRunner reports = application.withBean(Reports.class);
     reports
         .withPropertyValues("mini-redis.queue.defaults.max-deliveries=3")
-        .run(
-            old -> {
-              reports
-                  .withPropertyValues("nightly=-", "mini-redis.queue.defaults.max-deliveries=5")
-                  .run(newer -> assertThat(newer).hasNotFailed());
-              server.execute("Q.ALTER", "reports", "BACKOFF", "7");
+        .run(old -> {
+          reports
+              .withPropertyValues("nightly=-", "mini-redis.queue.defaults.max-deliveries=5")
+              .run(newer -> assertThat(newer).hasNotFailed());
+          server.execute("Q.ALTER", "reports", "BACKOFF", "7");
 
-              server.journal().clear();
-              server.faults().cutConnections();
-              Await.until(
-                  "two declarations", () -> server.journal().entries("Q.CREATE").size() >= 2);
+          server.journal().clear();
+          server.faults().cutConnections();
+          Await.until("two declarations", () -> server.journal().entries("Q.CREATE").size() >= 2);
 
-              QueueAdmin<String> queue = admin(old, "reports");
-              assertThat(queue.info().options().maxDeliveries()).isEqualTo(5);
-              assertThat(queue.info().options().backoff()).hasMillis(7);
-              assertThat(queue.repeats()).hasSize(1);
-            });
+          QueueAdmin<String> queue = admin(old, "reports");
+          assertThat(queue.info().options().maxDeliveries()).isEqualTo(5);
+          assertThat(queue.info().options().backoff()).hasMillis(7);
+          assertThat(queue.repeats()).hasSize(1);
+        });
   }
 
   @Test
@@ -626,14 +597,13 @@ class QueueListenerTest {
     Fault refusal = server.faults().on("Q.GET").error("NOPERM not this queue");
     application
         .withBean(Mailer.class)
-        .run(
-            context -> {
-              HealthIndicator indicator = context.getBean(HealthIndicator.class);
-              Await.until("DOWN", () -> indicator.health().getStatus().equals(Status.DOWN));
-              assertThat(indicator.health().getDetails().toString()).contains("emails", "NOPERM");
-              refusal.close();
-              Await.until("UP", () -> indicator.health().getStatus().equals(Status.UP));
-            });
+        .run(context -> {
+          HealthIndicator indicator = context.getBean(HealthIndicator.class);
+          Await.until("DOWN", () -> indicator.health().getStatus().equals(Status.DOWN));
+          assertThat(indicator.health().getDetails().toString()).contains("emails", "NOPERM");
+          refusal.close();
+          Await.until("UP", () -> indicator.health().getStatus().equals(Status.UP));
+        });
   }
 
   @Tag("slow")
@@ -642,18 +612,17 @@ class QueueListenerTest {
     application
         .withBean(Mailer.class)
         .withPropertyValues("mini-redis.queue.auto-startup=false")
-        .run(
-            context -> {
-              HealthIndicator indicator = context.getBean(HealthIndicator.class);
-              QueueWorkers workers = context.getBean(QueueWorkers.class);
-              assertThat(indicator.health().getStatus()).as("a producer").isEqualTo(Status.UP);
-              workers.start();
-              workers.stop();
-              assertThat(indicator.health().getStatus()).isEqualTo(Status.DOWN);
-              assertThat(indicator.health().getDetails().toString()).contains("has stopped");
-              workers.start();
-              Await.until("UP", () -> indicator.health().getStatus().equals(Status.UP));
-            });
+        .run(context -> {
+          HealthIndicator indicator = context.getBean(HealthIndicator.class);
+          QueueWorkers workers = context.getBean(QueueWorkers.class);
+          assertThat(indicator.health().getStatus()).as("a producer").isEqualTo(Status.UP);
+          workers.start();
+          workers.stop();
+          assertThat(indicator.health().getStatus()).isEqualTo(Status.DOWN);
+          assertThat(indicator.health().getDetails().toString()).contains("has stopped");
+          workers.start();
+          Await.until("UP", () -> indicator.health().getStatus().equals(Status.UP));
+        });
   }
 
   @Test
@@ -681,41 +650,39 @@ class QueueListenerTest {
     application
         .withBean(Mailer.class)
         .withBean(SimpleMeterRegistry.class)
-        .run(
-            context -> {
-              HealthIndicator indicator = context.getBean(HealthIndicator.class);
-              jobs(context).put("emails", EMAIL);
-              jobs(context).queue("emails", Email.class).join();
+        .run(context -> {
+          HealthIndicator indicator = context.getBean(HealthIndicator.class);
+          jobs(context).put("emails", EMAIL);
+          jobs(context).queue("emails", Email.class).join();
 
-              assertThat(
-                      context
-                          .getBean(MeterRegistry.class)
-                          .get("miniredis.worker.jobs")
-                          .tags("queue", "emails")
-                          .timer()
-                          .count())
-                  .isOne();
-              assertThat(indicator.health().getStatus()).isEqualTo(Status.UP);
-              assertThat(indicator.health().getDetails())
-                  .isEqualTo(Map.of("emails", Map.of("size", 0L)));
+          assertThat(
+                  context
+                      .getBean(MeterRegistry.class)
+                      .get("miniredis.worker.jobs")
+                      .tags("queue", "emails")
+                      .timer()
+                      .count())
+              .isOne();
+          assertThat(indicator.health().getStatus()).isEqualTo(Status.UP);
+          assertThat(indicator.health().getDetails())
+              .isEqualTo(Map.of("emails", Map.of("size", 0L)));
 
-              server.faults().on("Q.LEN").error("ERR broken");
-              assertThat(indicator.health().getStatus()).isEqualTo(Status.DOWN);
-            });
+          server.faults().on("Q.LEN").error("ERR broken");
+          assertThat(indicator.health().getStatus()).isEqualTo(Status.DOWN);
+        });
   }
 
   @Test
   void springBoot3GetsItsOwnHealthIndicator() {
     application
         .withClassLoader(new FilteredClassLoader("org.springframework.boot.health"))
-        .run(
-            context ->
-                assertThat(
-                        context
-                            .getBean(org.springframework.boot.actuate.health.HealthIndicator.class)
-                            .health()
-                            .getStatus())
-                    .hasToString("UP"));
+        .run(context ->
+            assertThat(
+                    context
+                        .getBean(org.springframework.boot.actuate.health.HealthIndicator.class)
+                        .health()
+                        .getStatus())
+                .hasToString("UP"));
   }
 
   /** Writes and reads a header, as the handlers of Micrometer Tracing do. */
@@ -766,14 +733,13 @@ class QueueListenerTest {
     application
         .withBean(Traced.class)
         .withBean(ObservationRegistry.class, () -> observations)
-        .run(
-            context -> {
-              jobs(context).put("traced", payload, PutOptions.defaults().withHeader("tenant", "a"));
+        .run(context -> {
+          jobs(context).put("traced", payload, PutOptions.defaults().withHeader("tenant", "a"));
 
-              assertThat(tracer.received().take()).isEqualTo("00-a\"b=c&d-01");
-              assertThat(Calls.next(context))
-                  .isEqualTo(List.of(stored, Set.of("tenant", "traceparent")));
-            });
+          assertThat(tracer.received().take()).isEqualTo("00-a\"b=c&d-01");
+          assertThat(Calls.next(context))
+              .isEqualTo(List.of(stored, Set.of("tenant", "traceparent")));
+        });
   }
 
   static class TwoParameters {
@@ -859,23 +825,21 @@ class QueueListenerTest {
   void aWrongListenerEndsTheStartWithItsName(Class<?> bean, String reason) {
     application
         .withBean(bean)
-        .run(
-            context ->
-                assertThat(context)
-                    .getFailure()
-                    .hasStackTraceContaining("@QueueListener " + bean.getName() + ".wrong: ")
-                    .hasStackTraceContaining(reason));
+        .run(context ->
+            assertThat(context)
+                .getFailure()
+                .hasStackTraceContaining("@QueueListener " + bean.getName() + ".wrong: ")
+                .hasStackTraceContaining(reason));
   }
 
   @Test
   void aMisspeltPropertyEndsTheStart() {
     application
         .withPropertyValues("mini-redis.queue.listeners.emails.concurency=2")
-        .run(
-            context ->
-                assertThat(context)
-                    .getFailure()
-                    .hasMessageContaining("listeners.emails.concurency is unknown"));
+        .run(context ->
+            assertThat(context)
+                .getFailure()
+                .hasMessageContaining("listeners.emails.concurency is unknown"));
   }
 
   @Test
@@ -914,11 +878,10 @@ class QueueListenerTest {
   void aScheduleNamesTheGroupAndThePriorityOfItsJobs() {
     application
         .withBean(UrgentReports.class)
-        .run(
-            context ->
-                assertThat(admin(context, "reports").repeats())
-                    .extracting(each -> each.options().group() + each.options().priority())
-                    .containsExactly("acme-1"));
+        .run(context ->
+            assertThat(admin(context, "reports").repeats())
+                .extracting(each -> each.options().group() + each.options().priority())
+                .containsExactly("acme-1"));
   }
 
   static class Bounces extends Calls {
@@ -936,12 +899,11 @@ class QueueListenerTest {
   void theMethodOfOnDeadGetsTheLastFailureAndTheDeadLetterStays() {
     application
         .withBean(Bounces.class)
-        .run(
-            context -> {
-              jobs(context).put("emails", EMAIL);
-              assertThat(Calls.next(context)).isEqualTo(List.of(EMAIL, "no such address"));
-              assertThat(admin(context, "dead").info().ready()).isOne();
-            });
+        .run(context -> {
+          jobs(context).put("emails", EMAIL);
+          assertThat(Calls.next(context)).isEqualTo(List.of(EMAIL, "no such address"));
+          assertThat(admin(context, "dead").info().ready()).isOne();
+        });
   }
 
   static class WithoutHook {
@@ -953,11 +915,10 @@ class QueueListenerTest {
   void aMissingMethodOfOnDeadFailsTheStart() {
     application
         .withBean(WithoutHook.class)
-        .run(
-            context ->
-                assertThat(context)
-                    .getFailure()
-                    .hasMessageContaining("onDead needs the method bounced(Email, Throwable)"));
+        .run(context ->
+            assertThat(context)
+                .getFailure()
+                .hasMessageContaining("onDead needs the method bounced(Email, Throwable)"));
   }
 
   @Test
@@ -965,8 +926,7 @@ class QueueListenerTest {
     application
         .withBean(Bounces.class)
         .withPropertyValues("mini-redis.queue.listeners.emails.lease=0")
-        .run(
-            context ->
-                assertThat(context).getFailure().hasMessageContaining("onDead needs a lease"));
+        .run(context ->
+            assertThat(context).getFailure().hasMessageContaining("onDead needs a lease"));
   }
 }

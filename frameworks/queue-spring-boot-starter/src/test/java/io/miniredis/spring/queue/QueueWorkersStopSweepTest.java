@@ -112,14 +112,12 @@ class QueueWorkersStopSweepTest {
 
   static Stream<Arguments> everyEndingAtEveryMoment() {
     return Stream.of(Moment.values())
-        .flatMap(
-            moment ->
-                Stream.of(Ending.values())
-                    // No listener runs before its worker has connected.
-                    .filter(
-                        ending ->
-                            moment != Moment.CONNECTING || ending != Ending.STOP_IN_TWO_LISTENERS)
-                    .map(ending -> Arguments.of(moment, ending)));
+        .flatMap(moment ->
+            Stream.of(Ending.values())
+                // No listener runs before its worker has connected.
+                .filter(
+                    ending -> moment != Moment.CONNECTING || ending != Ending.STOP_IN_TWO_LISTENERS)
+                .map(ending -> Arguments.of(moment, ending)));
   }
 
   @AfterEach
@@ -256,11 +254,10 @@ class QueueWorkersStopSweepTest {
   private Thread untilItWaits(Runnable call) {
     CompletableFuture<Thread> caller = new CompletableFuture<>();
     CompletableFuture<Void> done =
-        inThread(
-            () -> {
-              caller.complete(Thread.currentThread());
-              call.run();
-            });
+        inThread(() -> {
+          caller.complete(Thread.currentThread());
+          call.run();
+        });
     calls.add(done);
     Await.until(
         "the call waits",

@@ -17,10 +17,9 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
 class RedisAddressTest {
   private static void assertAddress(ApplicationContextRunner application, String expected) {
-    application.run(
-        context ->
-            assertThat(describe(new RedisAddress(context.getEnvironment(), context).uris()))
-                .isEqualTo(expected));
+    application.run(context ->
+        assertThat(describe(new RedisAddress(context.getEnvironment(), context).uris()))
+            .isEqualTo(expected));
   }
 
   private static String describe(List<RedisURI> uris) {

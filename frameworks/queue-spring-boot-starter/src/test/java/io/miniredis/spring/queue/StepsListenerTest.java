@@ -131,29 +131,27 @@ class StepsListenerTest {
     application
         .withBean(Reports.class)
         .withBean(ObservationRegistry.class, () -> observations)
-        .run(
-            context -> {
-              QueueTemplate jobs = context.getBean(QueueTemplate.class);
-              Queue<Report> reports = jobs.queue("reports", Report.class);
-              PutOptions traced = PutOptions.defaults().withHeader("traceparent", "t");
-              String id = reports.put(new Report(2), traced);
-              Await.until(
-                  "the sleep",
-                  () -> server.execute("Q.STEPS", "reports", id).toString().contains("cool-off"));
+        .run(context -> {
+          QueueTemplate jobs = context.getBean(QueueTemplate.class);
+          Queue<Report> reports = jobs.queue("reports", Report.class);
+          PutOptions traced = PutOptions.defaults().withHeader("traceparent", "t");
+          String id = reports.put(new Report(2), traced);
+          Await.until(
+              "the sleep",
+              () -> server.execute("Q.STEPS", "reports", id).toString().contains("cool-off"));
 
-              server.clock().advance(Duration.ofHours(1));
+          server.clock().advance(Duration.ofHours(1));
 
-              assertThat(reports.result(id, Codec.bytes(), MINUTE).orElseThrow())
-                  .isEqualTo("[Pdf[name=p0], Pdf[name=p1]]".getBytes(StandardCharsets.UTF_8));
-              assertThat(recorder.stopped())
-                  .containsExactlyInAnyOrder(
-                      "reports process{traceparent=t}null", "pages process{traceparent=t}null");
+          assertThat(reports.result(id, Codec.bytes(), MINUTE).orElseThrow())
+              .isEqualTo("[Pdf[name=p0], Pdf[name=p1]]".getBytes(StandardCharsets.UTF_8));
+          assertThat(recorder.stopped())
+              .containsExactlyInAnyOrder(
+                  "reports process{traceparent=t}null", "pages process{traceparent=t}null");
 
-              Queue<String> wrong = jobs.queue("wrong", String.class);
-              assertThatThrownBy(
-                      () -> wrong.result(wrong.put(""), Codec.bytes(), MINUTE).orElseThrow())
-                  .hasMessageContaining("step insert is in a transaction");
-            });
+          Queue<String> wrong = jobs.queue("wrong", String.class);
+          assertThatThrownBy(() -> wrong.result(wrong.put(""), Codec.bytes(), MINUTE).orElseThrow())
+              .hasMessageContaining("step insert is in a transaction");
+        });
   }
 
   record Approval(String approvedBy) {}
@@ -186,19 +184,18 @@ class StepsListenerTest {
         .withBean(
             ObjectMapper.class,
             () -> new ObjectMapper().setPropertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE))
-        .run(
-            context -> {
-              QueueTemplate jobs = context.getBean(QueueTemplate.class);
-              String id = jobs.put("orders", "");
-              jobs.send("orders", id, "approval", new Approval("ann"));
+        .run(context -> {
+          QueueTemplate jobs = context.getBean(QueueTemplate.class);
+          String id = jobs.put("orders", "");
+          jobs.send("orders", id, "approval", new Approval("ann"));
 
-              assertThat(
-                      jobs.queue("orders", String.class)
-                          .result(id, Codec.bytes(), MINUTE)
-                          .orElseThrow())
-                  .asString(StandardCharsets.UTF_8)
-                  .isEqualTo("Approval[approvedBy=ann] [{to=parcels}]");
-            });
+          assertThat(
+                  jobs.queue("orders", String.class)
+                      .result(id, Codec.bytes(), MINUTE)
+                      .orElseThrow())
+              .asString(StandardCharsets.UTF_8)
+              .isEqualTo("Approval[approvedBy=ann] [{to=parcels}]");
+        });
   }
 
   /** The guide's recipes for failures. */
@@ -303,19 +300,18 @@ class StepsListenerTest {
     application
         .withBean(Recipes.class)
         .withBean(ObservationRegistry.class, () -> observations)
-        .run(
-            context -> {
-              Queue<String> queue = context.getBean(QueueTemplate.class).queue(name, String.class);
-              queue.createOrAlter(QueueOptions.defaults().withBackoff(Duration.ZERO));
-              queue.put("");
+        .run(context -> {
+          Queue<String> queue = context.getBean(QueueTemplate.class).queue(name, String.class);
+          queue.createOrAlter(QueueOptions.defaults().withBackoff(Duration.ZERO));
+          queue.put("");
 
-              assertThat(queue.join(MINUTE)).isTrue();
-              assertThat(queue.admin().info().dead()).isEqualTo(dead);
-              assertThat(String.join(" ", context.getBean(Recipes.class).calls)).isEqualTo(effects);
-              assertThat(recorder.stopped().contains(name + " process{}java.io.IOException: down"))
-                  .as("a transient failure is observed")
-                  .isEqualTo(!name.equals("quotes"));
-            });
+          assertThat(queue.join(MINUTE)).isTrue();
+          assertThat(queue.admin().info().dead()).isEqualTo(dead);
+          assertThat(String.join(" ", context.getBean(Recipes.class).calls)).isEqualTo(effects);
+          assertThat(recorder.stopped().contains(name + " process{}java.io.IOException: down"))
+              .as("a transient failure is observed")
+              .isEqualTo(!name.equals("quotes"));
+        });
   }
 
   static class LargeReports {
@@ -345,19 +341,18 @@ class StepsListenerTest {
     server.execute("CONFIG", "SET", "maxmemory", "42mb");
     application
         .withBean(LargeReports.class)
-        .run(
-            context -> {
-              QueueTemplate jobs = context.getBean(QueueTemplate.class);
-              Queue<Report> reports = jobs.queue("reports", Report.class);
-              reports.putAll(Collections.nCopies(500, new Report(10)));
-              while (!reports.join(Duration.ofMillis(50))) {
-                jobs.put("plain", "is never refused");
-              }
+        .run(context -> {
+          QueueTemplate jobs = context.getBean(QueueTemplate.class);
+          Queue<Report> reports = jobs.queue("reports", Report.class);
+          reports.putAll(Collections.nCopies(500, new Report(10)));
+          while (!reports.join(Duration.ofMillis(50))) {
+            jobs.put("plain", "is never refused");
+          }
 
-              assertThat(reports.admin().info().totalDone()).isEqualTo(500);
-              assertThat(context.getBean(LargeReports.class).stepsRun).hasValue(1000);
-              assertThat(context.getBean(LargeReports.class).pagesRun).hasValue(5000);
-            });
+          assertThat(reports.admin().info().totalDone()).isEqualTo(500);
+          assertThat(context.getBean(LargeReports.class).stepsRun).hasValue(1000);
+          assertThat(context.getBean(LargeReports.class).pagesRun).hasValue(5000);
+        });
   }
 
   /** The examples of the guide. */
@@ -427,34 +422,31 @@ class StepsListenerTest {
   void theExamplesOfTheGuideWork() {
     application
         .withBean(Guide.class)
-        .run(
-            context -> {
-              QueueTemplate jobs = context.getBean(QueueTemplate.class);
-              Queue<Integer> imports = jobs.queue("imports", Integer.class);
-              assertThat(imports.result(imports.put(1500), Codec.bytes(), MINUTE).orElseThrow())
-                  .isEqualTo("[0,1000]".getBytes(StandardCharsets.UTF_8));
+        .run(context -> {
+          QueueTemplate jobs = context.getBean(QueueTemplate.class);
+          Queue<Integer> imports = jobs.queue("imports", Integer.class);
+          assertThat(imports.result(imports.put(1500), Codec.bytes(), MINUTE).orElseThrow())
+              .isEqualTo("[0,1000]".getBytes(StandardCharsets.UTF_8));
 
-              Queue<Report> reports = jobs.queue("reports", Report.class);
-              String report = reports.put(new Report(2));
-              Await.until(
-                  "the sleep",
-                  () ->
-                      server.execute("Q.STEPS", "reports", report).toString().contains("cool-off"));
+          Queue<Report> reports = jobs.queue("reports", Report.class);
+          String report = reports.put(new Report(2));
+          Await.until(
+              "the sleep",
+              () -> server.execute("Q.STEPS", "reports", report).toString().contains("cool-off"));
 
-              server.clock().advance(Duration.ofHours(1));
-              assertThat(reports.result(report, Codec.bytes(), MINUTE).orElseThrow())
-                  .isEqualTo("2.pdf to ann".getBytes(StandardCharsets.UTF_8));
+          server.clock().advance(Duration.ofHours(1));
+          assertThat(reports.result(report, Codec.bytes(), MINUTE).orElseThrow())
+              .isEqualTo("2.pdf to ann".getBytes(StandardCharsets.UTF_8));
 
-              Queue<String> trials = jobs.queue("trials", String.class);
-              String customer = "ann";
-              String id = trials.put(customer);
-              while (trials.admin().info().suspended() == 0) {
-                Thread.onSpinWait();
-              }
-              server.clock().advance(Duration.ofDays(30));
-              assertThat(trials.result(id, Codec.string(), Duration.ofSeconds(5)).isDone())
-                  .isTrue();
-            });
+          Queue<String> trials = jobs.queue("trials", String.class);
+          String customer = "ann";
+          String id = trials.put(customer);
+          while (trials.admin().info().suspended() == 0) {
+            Thread.onSpinWait();
+          }
+          server.clock().advance(Duration.ofDays(30));
+          assertThat(trials.result(id, Codec.string(), Duration.ofSeconds(5)).isDone()).isTrue();
+        });
   }
 
   @Transactional
@@ -487,11 +479,10 @@ class StepsListenerTest {
     application
         .withBean(bean)
         .withPropertyValues("mini-redis.queue.listeners.q." + property)
-        .run(
-            context ->
-                assertThat(context)
-                    .getFailure()
-                    .hasStackTraceContaining("@QueueListener " + bean.getName() + ".wrong: ")
-                    .hasStackTraceContaining(reason));
+        .run(context ->
+            assertThat(context)
+                .getFailure()
+                .hasStackTraceContaining("@QueueListener " + bean.getName() + ".wrong: ")
+                .hasStackTraceContaining(reason));
   }
 }

@@ -167,11 +167,10 @@ class TransactionPutsTest {
   void aPutReturnsItsIdAtOnceAndIsSentOnlyByACommit(Callable<List<String>> put) {
     rollBack(Propagation.REQUIRED, () -> call(put));
     List<String> ids = new ArrayList<>();
-    commit(
-        () -> {
-          ids.addAll(call(put));
-          assertThat(sent()).isEmpty();
-        });
+    commit(() -> {
+      ids.addAll(call(put));
+      assertThat(sent()).isEmpty();
+    });
     assertThat(ready()).extracting(JobInfo::id).isNotEmpty().isEqualTo(ids);
   }
 
@@ -199,22 +198,20 @@ class TransactionPutsTest {
   @ParameterizedTest
   @EnumSource(names = {"REQUIRES_NEW", "NESTED"})
   void anInnerRollbackDropsOnlyItsOwnPuts(Propagation propagation) {
-    commit(
-        () -> {
-          rollBack(propagation, () -> put("dropped as the first"));
-          put("before");
-          rollBack(propagation, () -> put("dropped"));
-          commit(Propagation.NESTED, () -> put("nested"));
-        });
+    commit(() -> {
+      rollBack(propagation, () -> put("dropped as the first"));
+      put("before");
+      rollBack(propagation, () -> put("dropped"));
+      commit(Propagation.NESTED, () -> put("nested"));
+    });
     assertThat(sent()).containsExactly("before", "nested");
   }
 
   @Test
   void aTransactionDoesNotGuessWhetherAnIdIsFree() {
-    commit(
-        () ->
-            assertThatThrownBy(() -> queue().putIfAbsent("own", "a", PLAIN))
-                .hasMessageContaining("no answer before the commit"));
+    commit(() ->
+        assertThatThrownBy(() -> queue().putIfAbsent("own", "a", PLAIN))
+            .hasMessageContaining("no answer before the commit"));
     assertThat(ready()).isEmpty();
   }
 
@@ -235,13 +232,12 @@ class TransactionPutsTest {
   @Test
   void theCallerMayReuseItsArrayBeforeTheCommit() {
     byte[] buffer = {'a'};
-    commit(
-        () -> {
-          jobs.put("q", buffer);
-          buffer[0] = 'b';
-          jobs.queue("q", byte[].class).putAllNowait(List.of(buffer), PLAIN);
-          buffer[0] = 'c';
-        });
+    commit(() -> {
+      jobs.put("q", buffer);
+      buffer[0] = 'b';
+      jobs.queue("q", byte[].class).putAllNowait(List.of(buffer), PLAIN);
+      buffer[0] = 'c';
+    });
 
     assertThat(sent()).containsExactly("a", "b");
   }
@@ -268,11 +264,10 @@ class TransactionPutsTest {
                     TransactionPhase.AFTER_COMMIT, () -> commit(Propagation.REQUIRES_NEW, work)));
     for (Consumer<Runnable> callback : callbacks) {
       commit(() -> callback.accept(() -> put("alone")));
-      commit(
-          () -> {
-            callback.accept(() -> put("second"));
-            put("first");
-          });
+      commit(() -> {
+        callback.accept(() -> put("second"));
+        put("first");
+      });
       flush = NOTHING;
       assertThat(sent()).containsExactly("alone", "first", "second");
       queue().admin().purge();
@@ -297,10 +292,9 @@ class TransactionPutsTest {
   void theFailureOfAnotherCallbackLosesNoPut() {
     Runnable work =
         () -> {
-          afterCommit(
-              () -> {
-                throw new IllegalStateException("other");
-              });
+          afterCommit(() -> {
+            throw new IllegalStateException("other");
+          });
           put("a");
         };
     assertThatThrownBy(() -> commit(work)).hasMessage("other");
@@ -320,11 +314,9 @@ class TransactionPutsTest {
     List<Put> failed = new ArrayList<>();
 
     String log =
-        Logs.of(
-            () ->
-                failed.addAll(
-                    catchThrowableOfType(PutAfterCommitException.class, () -> commit(work))
-                        .puts()));
+        Logs.of(() ->
+            failed.addAll(
+                catchThrowableOfType(PutAfterCommitException.class, () -> commit(work)).puts()));
 
     assertThat(log).contains("ERROR", "has committed", "lost of queue text", "WRONGTYPE");
     assertThat(sent()).containsExactly("b");
@@ -367,32 +359,29 @@ class TransactionPutsTest {
 
   @Test
   void anInterruptLosesNoPutOfACommit() {
-    commit(
-        () -> {
-          put("a");
-          afterCommit(Thread.currentThread()::interrupt);
-        });
+    commit(() -> {
+      put("a");
+      afterCommit(Thread.currentThread()::interrupt);
+    });
     assertThat(Thread.interrupted()).isTrue();
     assertThat(sent()).containsExactly("a");
   }
 
   @Test
   void aPutThatTheServerWouldRefuseFailsBeforeTheCommit() {
-    commit(
-        () -> {
-          assertThatThrownBy(() -> jobs.put("q", "a", PLAIN.withId("17")))
-              .hasMessageContaining("17");
-          assertThatThrownBy(() -> jobs.put("q", "a", PLAIN.withTtl(Duration.ofSeconds(-1))))
-              .hasMessageContaining("ttl");
-          assertThatThrownBy(() -> jobs.put("q", "a", PLAIN.withGroup("g".repeat(513))))
-              .hasMessageContaining("512 bytes");
-          PutOptions stale = PLAIN.withDelay(Duration.ofHours(1)).withTtl(Duration.ofHours(1));
-          assertThatThrownBy(() -> jobs.put("q", "a", stale)).hasMessageContaining("ttl");
-          jobs.put("q", "fits", PLAIN.withHeader("h", "x".repeat(16_379)));
-          assertThatThrownBy(() -> jobs.put("q", "a", PLAIN.withHeader("h", "x".repeat(16_380))))
-              .hasMessageContaining("headers");
-          assertThatThrownBy(() -> jobs.put("q", new Object())).hasMessageContaining("encode");
-        });
+    commit(() -> {
+      assertThatThrownBy(() -> jobs.put("q", "a", PLAIN.withId("17"))).hasMessageContaining("17");
+      assertThatThrownBy(() -> jobs.put("q", "a", PLAIN.withTtl(Duration.ofSeconds(-1))))
+          .hasMessageContaining("ttl");
+      assertThatThrownBy(() -> jobs.put("q", "a", PLAIN.withGroup("g".repeat(513))))
+          .hasMessageContaining("512 bytes");
+      PutOptions stale = PLAIN.withDelay(Duration.ofHours(1)).withTtl(Duration.ofHours(1));
+      assertThatThrownBy(() -> jobs.put("q", "a", stale)).hasMessageContaining("ttl");
+      jobs.put("q", "fits", PLAIN.withHeader("h", "x".repeat(16_379)));
+      assertThatThrownBy(() -> jobs.put("q", "a", PLAIN.withHeader("h", "x".repeat(16_380))))
+          .hasMessageContaining("headers");
+      assertThatThrownBy(() -> jobs.put("q", new Object())).hasMessageContaining("encode");
+    });
   }
 
   @Test
@@ -411,17 +400,16 @@ class TransactionPutsTest {
             PLAIN.withDebounce("doc", hour, tooLong),
             PLAIN.withDebounce("doc", hour, hour).withDelay(hour.multipliedBy(2)),
             inTwoHours.withTtl(hour));
-    commit(
-        () -> {
-          for (PutOptions options : refused) {
-            assertThatThrownBy(() -> jobs.put("q", "a", options))
-                .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("to 100 years");
-          }
-          jobs.put("q", "a", PLAIN.withDelay(century));
-          jobs.put("q", "a", inTwoHours.withTtl(century));
-          jobs.put("q", "past", PLAIN.withReadyAt(Instant.EPOCH).withTtl(hour));
-        });
+    commit(() -> {
+      for (PutOptions options : refused) {
+        assertThatThrownBy(() -> jobs.put("q", "a", options))
+            .isInstanceOf(IllegalArgumentException.class)
+            .hasMessageContaining("to 100 years");
+      }
+      jobs.put("q", "a", PLAIN.withDelay(century));
+      jobs.put("q", "a", inTwoHours.withTtl(century));
+      jobs.put("q", "past", PLAIN.withReadyAt(Instant.EPOCH).withTtl(hour));
+    });
     assertThat(sent()).containsExactly("past");
   }
 
@@ -439,10 +427,8 @@ class TransactionPutsTest {
   void thePropertyMakesAllPutsImmediate() {
     application()
         .withPropertyValues("mini-redis.queue.immediate=true")
-        .run(
-            other ->
-                rollBack(
-                    Propagation.REQUIRED, () -> other.getBean(QueueTemplate.class).put("q", "a")));
+        .run(other ->
+            rollBack(Propagation.REQUIRED, () -> other.getBean(QueueTemplate.class).put("q", "a")));
     assertThat(sent()).containsExactly("a");
   }
 
@@ -451,12 +437,11 @@ class TransactionPutsTest {
     application()
         .withBean(
             MiniRedisQueues.class, () -> MiniRedisQueues.connect(String.valueOf(server.uri())))
-        .run(
-            other -> {
-              Queue<String> own = other.getBean(MiniRedisQueues.class).queue("q", Codec.string());
-              rollBack(Propagation.REQUIRED, () -> own.putNowait("dropped"));
-              commit(() -> own.putNowait("a"));
-            });
+        .run(other -> {
+          Queue<String> own = other.getBean(MiniRedisQueues.class).queue("q", Codec.string());
+          rollBack(Propagation.REQUIRED, () -> own.putNowait("dropped"));
+          commit(() -> own.putNowait("a"));
+        });
     assertThat(sent()).containsExactly("a");
   }
 
@@ -492,32 +477,29 @@ class TransactionPutsTest {
         .withBean(TenantListener.class, () -> listener)
         .withBean(PutInterceptor.class, () -> save)
         .withBean(JobInterceptor.class, () -> restore)
-        .run(
-            application -> {
-              application
-                  .getBean(MiniRedisQueues.class)
-                  .interceptPuts(
-                      put -> put.withOptions(put.options().withHeader("suffix", "!")).send());
-              QueueTemplate template = application.getBean(QueueTemplate.class);
-              tenant.set("acme");
-              run(
-                  Propagation.REQUIRED,
-                  status -> {
-                    template.put("q", "rolled back");
-                    status.setRollbackOnly();
-                  });
-              commit(
-                  () -> {
-                    template.put("tenants", "hello", PLAIN.withId("greeting"));
-                    tenant.set("another at the commit");
-                  });
+        .run(application -> {
+          application
+              .getBean(MiniRedisQueues.class)
+              .interceptPuts(
+                  put -> put.withOptions(put.options().withHeader("suffix", "!")).send());
+          QueueTemplate template = application.getBean(QueueTemplate.class);
+          tenant.set("acme");
+          run(
+              Propagation.REQUIRED,
+              status -> {
+                template.put("q", "rolled back");
+                status.setRollbackOnly();
+              });
+          commit(() -> {
+            template.put("tenants", "hello", PLAIN.withId("greeting"));
+            tenant.set("another at the commit");
+          });
 
-              assertThat(sent()).isEmpty();
-              Queue<String> queue = template.queue("tenants", String.class);
-              assertThat(
-                      queue.result("greeting", Codec.bytes(), Duration.ofMinutes(1)).orElseThrow())
-                  .asString(StandardCharsets.UTF_8)
-                  .isEqualTo("hello acme!");
-            });
+          assertThat(sent()).isEmpty();
+          Queue<String> queue = template.queue("tenants", String.class);
+          assertThat(queue.result("greeting", Codec.bytes(), Duration.ofMinutes(1)).orElseThrow())
+              .asString(StandardCharsets.UTF_8)
+              .isEqualTo("hello acme!");
+        });
   }
 }

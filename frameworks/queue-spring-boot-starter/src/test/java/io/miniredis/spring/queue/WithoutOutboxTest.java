@@ -41,11 +41,10 @@ class WithoutOutboxTest {
   }
 
   private static void order(Shop shop) {
-    shop.commit(
-        () -> {
-          shop.database.update("INSERT INTO orders VALUES (1)");
-          shop.jobs.put("q", "a");
-        });
+    shop.commit(() -> {
+      shop.database.update("INSERT INTO orders VALUES (1)");
+      shop.jobs.put("q", "a");
+    });
   }
 
   private static boolean tryOrder(Shop shop) {
@@ -138,15 +137,12 @@ class WithoutOutboxTest {
       CompletableFuture<String> waiting = shop.jobs.queue("q", String.class).async().put("waits");
       Await.until("a producer waits", () -> server.blockedClients() == 1);
 
-      shop.commit(
-          () -> {
-            shop.jobs.put("q", "a");
-            shop.jobs
-                .queue("q", String.class)
-                .putAllNowait(List.of("b", "c"), PutOptions.defaults());
-            Shop.afterCommit(() -> shop.jobs.put("q", "d"));
-            Shop.listen(TransactionPhase.AFTER_COMMIT, () -> shop.jobs.put("q", "e"));
-          });
+      shop.commit(() -> {
+        shop.jobs.put("q", "a");
+        shop.jobs.queue("q", String.class).putAllNowait(List.of("b", "c"), PutOptions.defaults());
+        Shop.afterCommit(() -> shop.jobs.put("q", "d"));
+        Shop.listen(TransactionPhase.AFTER_COMMIT, () -> shop.jobs.put("q", "e"));
+      });
 
       assertThat(size(server)).isEqualTo(6);
       assertThat(waiting).isNotDone();
@@ -161,12 +157,11 @@ class WithoutOutboxTest {
       Runnable put = () -> shop.jobs.put("q", "a", PutOptions.defaults().withGroup("g"));
       put.run();
 
-      shop.commit(
-          () -> {
-            put.run();
-            Shop.afterCommit(put);
-            Shop.listen(TransactionPhase.AFTER_COMMIT, put);
-          });
+      shop.commit(() -> {
+        put.run();
+        Shop.afterCommit(put);
+        Shop.listen(TransactionPhase.AFTER_COMMIT, put);
+      });
 
       assertThat(size(server)).isEqualTo(4);
     }

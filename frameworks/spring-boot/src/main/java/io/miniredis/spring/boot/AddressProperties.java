@@ -61,10 +61,9 @@ final class AddressProperties implements InstantiationAwareBeanPostProcessor {
   private boolean isInAnotherSource(String name) {
     return sources.stream()
         .filter(source -> !source.getName().equals(NAME) && !source.getName().equals(VIEW))
-        .anyMatch(
-            source ->
-                source.containsProperty(name)
-                    || source.containsProperty(name.replace(".port", ".host")));
+        .anyMatch(source ->
+            source.containsProperty(name)
+                || source.containsProperty(name.replace(".port", ".host")));
   }
 
   void restore() {

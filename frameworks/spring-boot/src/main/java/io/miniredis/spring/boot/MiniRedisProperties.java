@@ -72,11 +72,10 @@ record MiniRedisProperties(
     if (!dir.isEmpty()) {
       set("dir", () -> keepData(builder));
     }
-    config.forEach(
-        (name, value) ->
-            set(
-                "config." + name,
-                () -> builder.config(name + " " + (value.isEmpty() ? "\"\"" : value))));
+    config.forEach((name, value) ->
+        set(
+            "config." + name,
+            () -> builder.config(name + " " + (value.isEmpty() ? "\"\"" : value))));
     if (port != null) {
       builder.port(port);
     }
@@ -167,25 +166,20 @@ record MiniRedisProperties(
   private static void refuse(Stream<String> names, String problem) {
     names
         .findFirst()
-        .ifPresent(
-            name -> {
-              throw new IllegalStateException("the property " + name + " " + problem);
-            });
+        .ifPresent(name -> {
+          throw new IllegalStateException("the property " + name + " " + problem);
+        });
   }
 
   /** The options in the context's own sources. System properties serve other readers too. */
   private static Stream<String> given(ConfigurableEnvironment environment) {
     return environment.getPropertySources().stream()
-        .filter(
-            source ->
-                !source
-                    .getName()
-                    .equals(StandardEnvironment.SYSTEM_PROPERTIES_PROPERTY_SOURCE_NAME))
-        .flatMap(
-            source ->
-                source instanceof EnumerablePropertySource<?> names
-                    ? Stream.of(names.getPropertyNames())
-                    : Stream.empty())
+        .filter(source ->
+            !source.getName().equals(StandardEnvironment.SYSTEM_PROPERTIES_PROPERTY_SOURCE_NAME))
+        .flatMap(source ->
+            source instanceof EnumerablePropertySource<?> names
+                ? Stream.of(names.getPropertyNames())
+                : Stream.empty())
         .filter(name -> name.startsWith(PREFIX + "."))
         .filter(name -> !List.of("enabled", "queue", "run").contains(optionOf(name)));
   }

@@ -47,23 +47,21 @@ class CustomConnectionDetailsBoot4Test {
   void thoseOfTheApplicationGiveWay() {
     contexts
         .withUserConfiguration(OfTheApplication.class)
-        .run(
-            context ->
-                assertThat(context.getBean(LettuceConnectionFactory.class).getPort())
-                    .isEqualTo(context.getBean(MiniRedis.class).port()));
+        .run(context ->
+            assertThat(context.getBean(LettuceConnectionFactory.class).getPort())
+                .isEqualTo(context.getBean(MiniRedis.class).port()));
   }
 
   @Test
   void thoseOfTheTestComeFirst() {
     contexts
         .withUserConfiguration(OfTheTest.class)
-        .run(
-            context -> {
-              assertThat(context.getBean(LettuceConnectionFactory.class).getHostName())
-                  .isEqualTo("redis.example.com");
-              assertThat(context.getEnvironment().getProperty("spring.data.redis.port", int.class))
-                  .isEqualTo(context.getBean(MiniRedis.class).port());
-            });
+        .run(context -> {
+          assertThat(context.getBean(LettuceConnectionFactory.class).getHostName())
+              .isEqualTo("redis.example.com");
+          assertThat(context.getEnvironment().getProperty("spring.data.redis.port", int.class))
+              .isEqualTo(context.getBean(MiniRedis.class).port());
+        });
   }
 
   @SpringJUnitConfig(OfTheApplication.class)
@@ -80,11 +78,10 @@ class CustomConnectionDetailsBoot4Test {
 
   @Test
   void elseThereAreTheServers() {
-    contexts.run(
-        context -> {
-          assertThat(context).hasSingleBean(DataRedisConnectionDetails.class);
-          assertThat(context.getBean(LettuceConnectionFactory.class).getPort())
-              .isEqualTo(context.getBean(MiniRedis.class).port());
-        });
+    contexts.run(context -> {
+      assertThat(context).hasSingleBean(DataRedisConnectionDetails.class);
+      assertThat(context.getBean(LettuceConnectionFactory.class).getPort())
+          .isEqualTo(context.getBean(MiniRedis.class).port());
+    });
   }
 }

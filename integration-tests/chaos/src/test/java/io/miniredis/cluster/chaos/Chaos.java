@@ -93,17 +93,16 @@ public final class Chaos {
 
   private boolean report() {
     System.out.println("\n| fault | times | median gap, ms | longest |\n|---|---|---|---|");
-    gaps.forEach(
-        (fault, millis) -> {
-          Collections.sort(millis);
-          System.out.printf(
-              Locale.ROOT,
-              "| %s | %d | %d | %d |%n",
-              fault,
-              millis.size(),
-              millis.get(millis.size() / 2),
-              millis.getLast());
-        });
+    gaps.forEach((fault, millis) -> {
+      Collections.sort(millis);
+      System.out.printf(
+          Locale.ROOT,
+          "| %s | %d | %d | %d |%n",
+          fault,
+          millis.size(),
+          millis.get(millis.size() / 2),
+          millis.getLast());
+    });
     KeyHistory.Verdict verdict = cluster.check();
     System.out.printf(
         Locale.ROOT,

@@ -83,12 +83,11 @@ final class QueueWorkload implements FeatureWorkload {
   @Override
   public void check(Query group, KeyHistory.Verdict verdict) {
     put.stream()
-        .filter(
-            job ->
-                !maybeDone.contains(job)
-                    && !group
-                        .reply(DATABASE, "Q.JOB jobs " + job)
-                        .matches("(?s).*(ready|delayed|leased|dead).*"))
+        .filter(job ->
+            !maybeDone.contains(job)
+                && !group
+                    .reply(DATABASE, "Q.JOB jobs " + job)
+                    .matches("(?s).*(ready|delayed|leased|dead).*"))
         .forEach(verdict.lost()::add);
     returned.forEach(job -> verdict.lost().add("Q.DONE of " + job));
     done.stream()

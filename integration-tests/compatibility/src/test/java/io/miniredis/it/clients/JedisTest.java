@@ -173,12 +173,11 @@ class JedisTest {
       List<Future<?>> work = new ArrayList<>();
       for (int thread = 0; thread < 8; thread++) {
         work.add(
-            threads.submit(
-                () -> {
-                  for (int i = 0; i < 500; i++) {
-                    pool.incr("counter");
-                  }
-                }));
+            threads.submit(() -> {
+              for (int i = 0; i < 500; i++) {
+                pool.incr("counter");
+              }
+            }));
       }
       for (Future<?> done : work) {
         done.get();

@@ -117,17 +117,16 @@ class RedissonLocksTest {
     List<Future<?>> work = new ArrayList<>();
     for (int thread = 0; thread < 8; thread++) {
       work.add(
-          others.submit(
-              () -> {
-                for (int i = 0; i < 25; i++) {
-                  lock.lock();
-                  try {
-                    counter[0]++;
-                  } finally {
-                    lock.unlock();
-                  }
-                }
-              }));
+          others.submit(() -> {
+            for (int i = 0; i < 25; i++) {
+              lock.lock();
+              try {
+                counter[0]++;
+              } finally {
+                lock.unlock();
+              }
+            }
+          }));
     }
     for (Future<?> done : work) {
       soon(done);
@@ -179,12 +178,11 @@ class RedissonLocksTest {
     for (int i = 0; i < 4; i++) {
       int mine = i;
       work.add(
-          others.submit(
-              () -> {
-                lock.lock(60, SECONDS);
-                order.add(mine);
-                lock.unlock();
-              }));
+          others.submit(() -> {
+            lock.lock(60, SECONDS);
+            order.add(mine);
+            lock.unlock();
+          }));
       Await.until("the thread is queued", () -> queue.size() > mine);
     }
     lock.unlock();
@@ -221,10 +219,9 @@ class RedissonLocksTest {
     RLock two = redisson.getLock("two");
     RLock both = redisson.getMultiLock(one, two);
     soon(
-        others.submit(
-            () -> {
-              two.lock(60, SECONDS);
-            }));
+        others.submit(() -> {
+          two.lock(60, SECONDS);
+        }));
     assertThat(both.tryLock()).isFalse();
     assertThat(one.isLocked()).isFalse();
     two.forceUnlock();

@@ -167,11 +167,10 @@ class RedissonQueuesTest {
     deque.putLast("b");
     assertThat(soon(last)).isEqualTo("b");
     Future<String> moved =
-        others.submit(
-            () ->
-                deque.move(
-                    Duration.ofSeconds(PATIENCE_SECONDS),
-                    DequeMoveArgs.pollLast().addFirstTo("other")));
+        others.submit(() ->
+            deque.move(
+                Duration.ofSeconds(PATIENCE_SECONDS),
+                DequeMoveArgs.pollLast().addFirstTo("other")));
     untilBlocked(1);
     deque.offerFirst("c");
     assertThat(soon(moved)).isEqualTo("c");
@@ -188,11 +187,10 @@ class RedissonQueuesTest {
     try {
       subscriber
           .<String>getBlockingDeque("deque")
-          .subscribeOnLastElements(
-              element -> {
-                received.add(element);
-                return CompletableFuture.completedFuture(null);
-              });
+          .subscribeOnLastElements(element -> {
+            received.add(element);
+            return CompletableFuture.completedFuture(null);
+          });
       untilBlocked(1);
       redisson.getDeque("deque").addAll(List.of("x", "y"));
       assertThat(Set.of(RedissonFactory.next(received), RedissonFactory.next(received)))

@@ -201,10 +201,8 @@ class RedissonServicesTest {
             functions.<List<Object>>call(
                 FunctionMode.READ, "echo", FunctionResult.LIST, List.of("k"), "a", "b"))
         .containsExactly("k", "a", 2L);
-    assertThatThrownBy(
-            () ->
-                functions.call(
-                    FunctionMode.READ, "add", FunctionResult.LONG, List.of("counter"), 1))
+    assertThatThrownBy(() ->
+            functions.call(FunctionMode.READ, "add", FunctionResult.LONG, List.of("counter"), 1))
         .hasMessageContaining("Can not execute a script with write flag using *_ro command");
     FunctionLibrary library = functions.list().get(0);
     assertThat(library.getName()).isEqualTo("mine");

@@ -78,8 +78,7 @@ class ReplicaReadClientsTest {
         "a reader is blocked on a replica",
         () ->
             group.replicas().stream()
-                .anyMatch(
-                    replica ->
-                        replica.execute("INFO", "clients").text().contains("blocked_clients:1")));
+                .anyMatch(replica ->
+                    replica.execute("INFO", "clients").text().contains("blocked_clients:1")));
   }
 }

@@ -195,11 +195,10 @@ public final class RuleWorker {
 
   private FutureTask<?> fork(Steps steps, String action) {
     FutureTask<?> task =
-        new FutureTask<>(
-            () -> {
-              act(steps, action);
-              return action;
-            });
+        new FutureTask<>(() -> {
+          act(steps, action);
+          return action;
+        });
     Thread.startVirtualThread(task);
     return task;
   }

@@ -112,15 +112,14 @@ class ClusterRepliesTest {
       for (String protocol : List.of("2", "3")) {
         List<String> expected = replies(real.port(), protocol);
         List<String> actual = replies(ours.node(0).port(), protocol);
-        assertSoftly(
-            softly -> {
-              for (int i = 0; i < COMMANDS.size(); i++) {
-                softly
-                    .assertThat(actual.get(i))
-                    .as("RESP%s %s", protocol, COMMANDS.get(i))
-                    .isEqualTo(expected.get(i));
-              }
-            });
+        assertSoftly(softly -> {
+          for (int i = 0; i < COMMANDS.size(); i++) {
+            softly
+                .assertThat(actual.get(i))
+                .as("RESP%s %s", protocol, COMMANDS.get(i))
+                .isEqualTo(expected.get(i));
+          }
+        });
       }
     }
   }

@@ -83,12 +83,11 @@ class CommandCatalogueTest {
             .collect(
                 Collectors.toMap(row -> CommandMetadata.ofRow(row).name(), CommandMetadata::ofRow));
     List<String> wrong = new ArrayList<>();
-    registered.forEach(
-        (name, facts) -> {
-          if (!facts.equals(table.get(name))) {
-            wrong.add(name + "\n  ours : " + facts + "\n  table: " + table.get(name));
-          }
-        });
+    registered.forEach((name, facts) -> {
+      if (!facts.equals(table.get(name))) {
+        wrong.add(name + "\n  ours : " + facts + "\n  table: " + table.get(name));
+      }
+    });
     assertThat(wrong).withFailMessage(() -> String.join("\n", wrong)).isEmpty();
   }
 
@@ -118,12 +117,11 @@ class CommandCatalogueTest {
             .map(CommandCatalogue.Row::of)
             .collect(Collectors.toMap(CommandCatalogue.Row::fullName, CommandCatalogue.Row::since));
     List<String> wrong = new ArrayList<>();
-    since.forEach(
-        (name, version) -> {
-          if (!version.equals(table.get(name))) {
-            wrong.add(name + ": ours " + version + ", table " + table.get(name));
-          }
-        });
+    since.forEach((name, version) -> {
+      if (!version.equals(table.get(name))) {
+        wrong.add(name + ": ours " + version + ", table " + table.get(name));
+      }
+    });
     assertThat(wrong).withFailMessage(() -> String.join("\n", wrong)).isEmpty();
   }
 
@@ -139,24 +137,20 @@ class CommandCatalogueTest {
     CaseFiles.all().values().stream()
         .flatMap(List::stream)
         .flatMap(test -> test.steps().stream())
-        .forEach(
-            step -> {
-              List<String> words =
-                  switch (step) {
-                    case Step.Command command -> command.words();
-                    case Step.Send send -> send.words();
-                    case Step.Waits waits -> waits.words();
-                    default -> List.of();
-                  };
-              if (!words.isEmpty()) {
-                out.add(words.get(0).toLowerCase(Locale.ROOT));
-                out.add(
-                    words.stream()
-                        .limit(2)
-                        .collect(Collectors.joining("|"))
-                        .toLowerCase(Locale.ROOT));
-              }
-            });
+        .forEach(step -> {
+          List<String> words =
+              switch (step) {
+                case Step.Command command -> command.words();
+                case Step.Send send -> send.words();
+                case Step.Waits waits -> waits.words();
+                default -> List.of();
+              };
+          if (!words.isEmpty()) {
+            out.add(words.get(0).toLowerCase(Locale.ROOT));
+            out.add(
+                words.stream().limit(2).collect(Collectors.joining("|")).toLowerCase(Locale.ROOT));
+          }
+        });
     return out;
   }
 }

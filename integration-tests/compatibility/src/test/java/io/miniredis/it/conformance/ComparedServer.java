@@ -355,16 +355,14 @@ final class ComparedServer implements AutoCloseable {
       return words;
     }
     return words.stream()
-        .map(
-            word ->
-                word.indexOf('$') < 0
-                    ? word
-                    : VARIABLE
-                        .matcher(word)
-                        .replaceAll(
-                            found ->
-                                Matcher.quoteReplacement(
-                                    variables.getOrDefault(found.group(1), found.group()))))
+        .map(word ->
+            word.indexOf('$') < 0
+                ? word
+                : VARIABLE
+                    .matcher(word)
+                    .replaceAll(found ->
+                        Matcher.quoteReplacement(
+                            variables.getOrDefault(found.group(1), found.group()))))
         .toList();
   }
 

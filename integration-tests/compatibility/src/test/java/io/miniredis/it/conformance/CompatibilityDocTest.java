@@ -114,11 +114,10 @@ class CompatibilityDocTest {
     Set<String> newer = names(CommandCatalogue.newer());
     newer.addAll(names(CommandCatalogue.own()));
     Set<String> options =
-        filesOfCases(
-            test ->
-                !test.since().isEmpty()
-                    && Programs.compareVersions(RealRedis.REFERENCE, test.since()) < 0
-                    && Collections.disjoint(commands(test), newer));
+        filesOfCases(test ->
+            !test.since().isEmpty()
+                && Programs.compareVersions(RealRedis.REFERENCE, test.since()) < 0
+                && Collections.disjoint(commands(test), newer));
     options.removeAll(newer);
     assertThat(options).isSubsetOf(noted(Kind.NEWER));
   }

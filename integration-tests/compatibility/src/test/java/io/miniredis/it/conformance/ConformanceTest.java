@@ -72,18 +72,16 @@ class ConformanceTest {
 
   private Stream<DynamicNode> tests(UnaryOperator<Stream<Integer>> choice) {
     return cases.entrySet().stream()
-        .map(
-            file ->
-                dynamicContainer(
-                    file.getKey(), file.getValue().stream().flatMap(test -> tests(test, choice))));
+        .map(file ->
+            dynamicContainer(
+                file.getKey(), file.getValue().stream().flatMap(test -> tests(test, choice))));
   }
 
   private Stream<DynamicNode> tests(Case test, UnaryOperator<Stream<Integer>> choice) {
     return choice
         .apply(test.protocols().stream().sorted())
-        .map(
-            protocol ->
-                dynamicTest(test.name() + " (RESP" + protocol + ")", () -> check(test, protocol)));
+        .map(protocol ->
+            dynamicTest(test.name() + " (RESP" + protocol + ")", () -> check(test, protocol)));
   }
 
   private void check(Case test, int protocol) throws IOException {

@@ -92,11 +92,10 @@ public final class EveryWrite implements AutoCloseable {
   /** How far a case runs in a form; null for not at all. */
   private @Nullable Step lastStep(Case test, Form form, boolean isSampled) {
     return WriteCases.writes(test)
-        .filter(
-            write ->
-                isSampled
-                    ? form == Form.ALONE || coverage.wants(form, write)
-                    : coverage.needs(form, write))
+        .filter(write ->
+            isSampled
+                ? form == Form.ALONE || coverage.wants(form, write)
+                : coverage.needs(form, write))
         .reduce((earlier, later) -> later)
         .orElse(null);
   }

@@ -145,11 +145,10 @@ class ExtremeNumbersTest {
     lines()
         .map(ExtremeNumbersTest::template)
         .map(template -> CaseFile.command(template.replace('%', '0')).words())
-        .forEach(
-            words -> {
-              lacking.remove(words.get(0).toLowerCase(Locale.ROOT));
-              lacking.remove((words.get(0) + "|" + words.get(1)).toLowerCase(Locale.ROOT));
-            });
+        .forEach(words -> {
+          lacking.remove(words.get(0).toLowerCase(Locale.ROOT));
+          lacking.remove((words.get(0) + "|" + words.get(1)).toLowerCase(Locale.ROOT));
+        });
     lacking.removeIf(name -> name.startsWith("test.")); // this server refuses them unread
     assertThat(lacking).isEmpty();
   }
@@ -209,9 +208,8 @@ class ExtremeNumbersTest {
   private static List<List<String>> moduleSetup(String template) {
     return CommandCatalogue.rows("/extremes.txt").stream()
         .map(line -> line.split("\\+ ", 2))
-        .filter(
-            parts ->
-                parts.length == 2 && parts[0].matches("[A-Z.]+") && template.startsWith(parts[0]))
+        .filter(parts ->
+            parts.length == 2 && parts[0].matches("[A-Z.]+") && template.startsWith(parts[0]))
         .map(parts -> CaseFile.command(parts[1]).words())
         .toList();
   }

@@ -99,9 +99,8 @@ final class RandomCommands {
           .filter(line -> !line.isBlank() && !line.startsWith("#"))
           .map(LINE::matcher)
           .filter(line -> line.matches())
-          .filter(
-              line ->
-                  line.group(1) == null || Programs.compareVersions(version, line.group(1)) >= 0)
+          .filter(line ->
+              line.group(1) == null || Programs.compareVersions(version, line.group(1)) >= 0)
           .filter(
               line -> line.group(2) == null || Programs.compareVersions(version, line.group(2)) < 0)
           .map(line -> line.group(3))

@@ -48,19 +48,17 @@ class RandomSequencesTest {
     reporter.publishEntry("seed", Long.toString(seed));
     return RandomCommands.kinds(version).stream()
         .filter(kind -> kind.startsWith(System.getProperty("kind", "")))
-        .flatMap(
-            kind ->
-                IntStream.of(2, 3)
-                    .boxed()
-                    .flatMap(
-                        protocol ->
-                            Stream.of(
-                                dynamicTest(
-                                    kind + " (RESP" + protocol + ")",
-                                    () -> run(kind, protocol, seed, SEQUENCES, false)),
-                                dynamicTest(
-                                    kind + " in transactions (RESP" + protocol + ")",
-                                    () -> run(kind, protocol, seed, (SEQUENCES + 1) / 2, true)))));
+        .flatMap(kind ->
+            IntStream.of(2, 3)
+                .boxed()
+                .flatMap(protocol ->
+                    Stream.of(
+                        dynamicTest(
+                            kind + " (RESP" + protocol + ")",
+                            () -> run(kind, protocol, seed, SEQUENCES, false)),
+                        dynamicTest(
+                            kind + " in transactions (RESP" + protocol + ")",
+                            () -> run(kind, protocol, seed, (SEQUENCES + 1) / 2, true)))));
   }
 
   /** Runs sequences with consecutive seeds. */

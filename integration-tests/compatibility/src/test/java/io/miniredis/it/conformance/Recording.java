@@ -150,12 +150,11 @@ record Recording(
       replies.keySet().retainAll(List.of(Integer.parseInt(line.substring(PROTOCOL.length()))));
     } else if (line.startsWith(REPLY)) {
       String[] protocolAndText = line.substring(REPLY.length()).split(" ", 2);
-      replies.forEach(
-          (protocol, texts) -> {
-            if (protocolAndText[0].isEmpty() || protocolAndText[0].equals("" + protocol)) {
-              texts.set(texts.size() - 1, protocolAndText[1]);
-            }
-          });
+      replies.forEach((protocol, texts) -> {
+        if (protocolAndText[0].isEmpty() || protocolAndText[0].equals("" + protocol)) {
+          texts.set(texts.size() - 1, protocolAndText[1]);
+        }
+      });
     } else {
       script.add(line.strip());
       if (!line.strip().startsWith(SETTING)) {

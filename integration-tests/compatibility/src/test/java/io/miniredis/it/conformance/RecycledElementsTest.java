@@ -107,11 +107,10 @@ class RecycledElementsTest {
         write(cache, () -> filler.fill(admin, evictable, 4 * STEPS));
         assertHolds(cache, contentsOfRedis());
         evictable.keySet().removeIf(key -> admin.send("EXISTS", key).equals(":0"));
-        evictable.forEach(
-            (key, value) ->
-                assertThat(admin.send("HGET", key, "f"))
-                    .withFailMessage("seed %d: %s has changed", SEED, key)
-                    .isIn(value, "nil"));
+        evictable.forEach((key, value) ->
+            assertThat(admin.send("HGET", key, "f"))
+                .withFailMessage("seed %d: %s has changed", SEED, key)
+                .isIn(value, "nil"));
       }
       assertThat(admin.send("INFO", "stats")).doesNotContain("evicted_keys:0");
     }

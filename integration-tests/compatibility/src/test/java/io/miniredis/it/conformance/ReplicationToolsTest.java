@@ -63,12 +63,12 @@ class ReplicationToolsTest {
               String.format(
                   Locale.ROOT,
                   """
-              port %d
-              bind 127.0.0.1
-              sentinel monitor main 127.0.0.1 %d 1
-              sentinel down-after-milliseconds main 1500
-              sentinel failover-timeout main 10000
-              """,
+                  port %d
+                  bind 127.0.0.1
+                  sentinel monitor main 127.0.0.1 %d 1
+                  sentinel down-after-milliseconds main 1500
+                  sentinel failover-timeout main 10000
+                  """,
                   port,
                   master.port()));
       try (ChildProcess sentinel = program("redis-server", settings, "--sentinel").start()) {

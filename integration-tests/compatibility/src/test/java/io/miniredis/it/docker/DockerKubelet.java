@@ -210,7 +210,8 @@ final class DockerKubelet implements AutoCloseable {
       api.patchStatus(
           name,
           """
-          {"phase":"Running","conditions":[{"type":"Ready","status":"True","lastTransitionTime":"%s"}]}"""
+          {"phase":"Running","conditions":[{"type":"Ready","status":"True","lastTransitionTime":"%s"}]}\
+          """
               .formatted(since));
     }
   }

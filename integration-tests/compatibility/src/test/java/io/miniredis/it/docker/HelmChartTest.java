@@ -130,9 +130,8 @@ class HelmChartTest {
     assertThat(rendered.split("\n---\n", -1))
         .filteredOn(resource -> resource.contains("kind:"))
         .hasSize(9)
-        .allSatisfy(
-            resource ->
-                assertThat(resource).contains("\n    team: shop", "\n    example.org/owner: shop"));
+        .allSatisfy(resource ->
+            assertThat(resource).contains("\n    team: shop", "\n    example.org/owner: shop"));
     assertThat(rendered)
         .contains(
             "mirror.example.org/shop/mini-redis:",
@@ -268,11 +267,10 @@ class HelmChartTest {
     assertThat(render("podmonitor.yaml", enabled)).contains("\"shop/cache-mini-redis\"");
     assertThat(resource.split("- alert:", -1))
         .filteredOn(rule -> rule.contains("expr:"))
-        .allSatisfy(
-            rule ->
-                assertThat(rule.substring(rule.indexOf("expr:")))
-                    .contains("{job=\"shop/cache-mini-redis\"")
-                    .doesNotContainPattern("miniredis_\\w++(?!\\{job=)"));
+        .allSatisfy(rule ->
+            assertThat(rule.substring(rule.indexOf("expr:")))
+                .contains("{job=\"shop/cache-mini-redis\"")
+                .doesNotContainPattern("miniredis_\\w++(?!\\{job=)"));
   }
 
   private static String render(String template, String... values) {

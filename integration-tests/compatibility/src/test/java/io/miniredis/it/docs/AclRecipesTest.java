@@ -342,18 +342,16 @@ class AclRecipesTest {
     before.keys.keySet().stream()
         .filter(key -> !after.keys.containsKey(key))
         .forEach(key -> found.add("deletes " + owner(key)));
-    after.keys.forEach(
-        (key, digest) -> {
-          if (!digest.equals(before.keys.get(key))) {
-            found.add("writes " + owner(key));
-          }
-        });
-    after.queues.forEach(
-        (key, queue) -> {
-          if (key.startsWith("jobs:")) {
-            compare(key, before.queues.getOrDefault(key, Map.of()), queue, found);
-          }
-        });
+    after.keys.forEach((key, digest) -> {
+      if (!digest.equals(before.keys.get(key))) {
+        found.add("writes " + owner(key));
+      }
+    });
+    after.queues.forEach((key, queue) -> {
+      if (key.startsWith("jobs:")) {
+        compare(key, before.queues.getOrDefault(key, Map.of()), queue, found);
+      }
+    });
   }
 
   private static void compare(

@@ -90,7 +90,8 @@ class AlertsPageTest {
             bin/mini-redis --port $1 --dir $1 --metrics-port $2 \\
               --cluster-nodes 127.0.0.1:7000,127.0.0.1:7001,127.0.0.1:7002 &
           }
-          start 7000 7100; start 7001 7101; start 7002 7102""");
+          start 7000 7100; start 7001 7101; start 7002 7102\
+          """);
       int port = shell.port(7100);
       shell.await("redis-cli -p 7000 INFO cluster", "cluster_failure_tolerance:1");
       shell.await("redis-cli -p 7000 CLUSTER FAILOVER; redis-cli -p 7000 INCRBY a 41", "41");

@@ -29,15 +29,14 @@ final class CommandForms {
 
   private static void add(Reply commands, Map<String, List<List<Word>>> forms) {
     fields(commands)
-        .forEach(
-            (name, reply) -> {
-              Map<String, Reply> docs = fields(reply);
-              if (docs.containsKey("subcommands")) {
-                add(docs.get("subcommands"), forms);
-              } else {
-                forms.put(name, sequence(list(docs, "arguments")));
-              }
-            });
+        .forEach((name, reply) -> {
+          Map<String, Reply> docs = fields(reply);
+          if (docs.containsKey("subcommands")) {
+            add(docs.get("subcommands"), forms);
+          } else {
+            forms.put(name, sequence(list(docs, "arguments")));
+          }
+        });
   }
 
   /** The first form has the first form of each argument. Each other one varies one argument. */

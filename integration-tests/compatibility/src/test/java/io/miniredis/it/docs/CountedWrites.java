@@ -28,10 +28,8 @@ final class CountedWrites implements AutoCloseable {
     this.ports = ports;
     writers =
         KEYS.stream()
-            .map(
-                key ->
-                    CompletableFuture.runAsync(
-                        () -> write(key), Thread.ofPlatform().daemon()::start))
+            .map(key ->
+                CompletableFuture.runAsync(() -> write(key), Thread.ofPlatform().daemon()::start))
             .toList();
   }
 
@@ -64,18 +62,17 @@ final class CountedWrites implements AutoCloseable {
         "a node serves " + words[0],
         () ->
             ports.stream()
-                .anyMatch(
-                    port -> {
-                      try (TestClient client = new TestClient(port)) {
-                        reply.set(client.send(words));
-                      } catch (UncheckedIOException down) {
-                        return false;
-                      }
-                      return !reply
-                          .get()
-                          .matches(
-                              "-(MOVED|READONLY|\\w+DOWN|LOADING|.*Script attempted|.*READONLY).*");
-                    }));
+                .anyMatch(port -> {
+                  try (TestClient client = new TestClient(port)) {
+                    reply.set(client.send(words));
+                  } catch (UncheckedIOException down) {
+                    return false;
+                  }
+                  return !reply
+                      .get()
+                      .matches(
+                          "-(MOVED|READONLY|\\w+DOWN|LOADING|.*Script attempted|.*READONLY).*");
+                }));
     return reply.get();
   }
 

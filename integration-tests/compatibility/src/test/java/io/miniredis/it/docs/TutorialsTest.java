@@ -111,9 +111,8 @@ class TutorialsTest {
           session
               .lines()
               .filter(line -> line.startsWith(prompt))
-              .map(
-                  line ->
-                      line + "\n" + shell.run(line.replace(prompt, "redis-cli -p 6379 --no-raw ")))
+              .map(line ->
+                  line + "\n" + shell.run(line.replace(prompt, "redis-cli -p 6379 --no-raw ")))
               .collect(joining("", "$ redis-cli\n", ""));
 
       String delivery = "\\d{16}";

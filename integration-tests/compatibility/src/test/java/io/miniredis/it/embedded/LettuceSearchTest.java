@@ -137,10 +137,9 @@ class LettuceSearchTest {
 
   private static List<Map<String, String>> fields(SearchReply<String> reply) {
     return reply.getResults().stream()
-        .map(
-            result ->
-                result.getFields().entrySet().stream()
-                    .collect(toMap(Map.Entry::getKey, field -> field.getValue().asString())))
+        .map(result ->
+            result.getFields().entrySet().stream()
+                .collect(toMap(Map.Entry::getKey, field -> field.getValue().asString())))
         .toList();
   }
 

@@ -164,11 +164,10 @@ class SeedTest {
                   .filter(row -> (row.get(0) + " " + row.get(7)).matches(".*(rand|output_order).*"))
                   .map(row -> String.valueOf(row.get(0).text()).replace('|', ' ')))
           .hasSizeGreaterThan(15)
-          .allSatisfy(
-              name ->
-                  assertThat(COMMANDS)
-                      .as(name)
-                      .anyMatch(line -> line.matches("(?i)" + name + "( .*)?")));
+          .allSatisfy(name ->
+              assertThat(COMMANDS)
+                  .as(name)
+                  .anyMatch(line -> line.matches("(?i)" + name + "( .*)?")));
     }
   }
 

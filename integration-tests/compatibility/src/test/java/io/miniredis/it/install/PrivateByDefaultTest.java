@@ -154,10 +154,9 @@ class PrivateByDefaultTest {
     try (Stream<Path> files = Files.walk(directory)) {
       assertThat(files.filter(file -> file.toString().matches(".*\\.(rdb|aof)")))
           .hasSizeGreaterThanOrEqualTo(3)
-          .allSatisfy(
-              file ->
-                  assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
-                      .isEqualTo(mode));
+          .allSatisfy(file ->
+              assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
+                  .isEqualTo(mode));
     }
   }
 

@@ -180,12 +180,11 @@ final class FullServerFuzzer {
     Random random = new Random(seeds.nextLong());
     return Thread.ofPlatform()
         .name(actor)
-        .start(
-            () -> {
-              while (isRunning()) {
-                attempt(actor, () -> step.accept(random));
-              }
-            });
+        .start(() -> {
+          while (isRunning()) {
+            attempt(actor, () -> step.accept(random));
+          }
+        });
   }
 
   private boolean isRunning() {

@@ -280,12 +280,11 @@ class FullServerTest {
       Set<String> unfilled = new TreeSet<>();
       client
           .command()
-          .forEach(
-              (name, info) -> {
-                if (info.getFlags().contains("denyoom") && families.containsKey(name)) {
-                  unfilled.add(families.get(name));
-                }
-              });
+          .forEach((name, info) -> {
+            if (info.getFlags().contains("denyoom") && families.containsKey(name)) {
+              unfilled.add(families.get(name));
+            }
+          });
       assertThat(unfilled).contains("list", "bf");
       Arrays.stream(StoredType.values())
           .forEach(type -> unfilled.remove(families.get(type.command())));

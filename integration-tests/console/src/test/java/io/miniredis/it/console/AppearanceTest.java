@@ -169,10 +169,9 @@ class AppearanceTest extends BrowserTestBase {
             "FT.CREATE products",
             "live?source=subscribe",
             "Enter a channel")
-        .forEach(
-            (view, advice) -> {
-              open(view);
-              browser.sees(advice);
-            });
+        .forEach((view, advice) -> {
+          open(view);
+          browser.sees(advice);
+        });
   }
 }

@@ -142,9 +142,8 @@ class ConsoleAccessTest {
   void aGuesserBehindATrustedProxyLocksOutOnlyTheOwnAddress() {
     assertThat(
             IntStream.range(0, 30)
-                .map(
-                    i ->
-                        page.signIn(GUESS, FORWARDED, "9.9.9." + i + ", 203.0.113.7").statusCode()))
+                .map(i ->
+                    page.signIn(GUESS, FORWARDED, "9.9.9." + i + ", 203.0.113.7").statusCode()))
         .contains(429);
 
     assertThat(page.signIn(ADMIN, FORWARDED, "203.0.113.8").statusCode()).isEqualTo(200);

@@ -76,21 +76,21 @@ class ConsoleBulkTest extends BrowserTestBase {
   private Object requestsAndChanges(int targets, String refusal) {
     return browser.script(
         """
-            const { Refusal, OutcomeUnknown } = await import(new URL('static/core/api.js', location));
-            const { changeAll, NEVER } = await import(new URL('static/ui/bulk-change.js', location));
-            const refusal = %s;
-            let requests = 0;
-            let next = 0;
-            async function change(page) {
-              requests++;
-              if (refusal && page.length > 500) throw refusal;
-              const changed = page.filter(([name]) => name === String(next++)).length;
-              return { changed, skipped: 0, failed: 0, unknown: 0, error: '', stopped: false };
-            }
-            const targets = Array.from({ length: arguments[0] }, (_, i) => [String(i)]);
-            const counts = await changeAll({ change }, targets, NEVER, () => {});
-            return [requests, counts.changed];
-            """
+        const { Refusal, OutcomeUnknown } = await import(new URL('static/core/api.js', location));
+        const { changeAll, NEVER } = await import(new URL('static/ui/bulk-change.js', location));
+        const refusal = %s;
+        let requests = 0;
+        let next = 0;
+        async function change(page) {
+          requests++;
+          if (refusal && page.length > 500) throw refusal;
+          const changed = page.filter(([name]) => name === String(next++)).length;
+          return { changed, skipped: 0, failed: 0, unknown: 0, error: '', stopped: false };
+        }
+        const targets = Array.from({ length: arguments[0] }, (_, i) => [String(i)]);
+        const counts = await changeAll({ change }, targets, NEVER, () => {});
+        return [requests, counts.changed];
+        """
             .formatted(refusal),
         targets);
   }

@@ -409,11 +409,10 @@ class ConsoleKeysTest extends BrowserTestBase {
             "north",
             "array",
             "south")
-        .forEach(
-            (key, fact) -> {
-              open("keys?key=" + key);
-              browser.sees(fact);
-            });
+        .forEach((key, fact) -> {
+          open("keys?key=" + key);
+          browser.sees(fact);
+        });
   }
 
   private void shows(byte[] value, String... texts) {

@@ -80,7 +80,8 @@ final class SampleShop {
           "$",
           """
           {"customer":"%s@example.org","paid":true,"total":42.5,"items":[{"name":"Espresso beans","count":2},
-          {"name":"Milk jug","count":1}],"address":{"city":"Lisbon","zip":"1100-148"}}"""
+          {"name":"Milk jug","count":1}],"address":{"city":"Lisbon","zip":"1100-148"}}\
+          """
               .formatted(NAMES.get(i % 7)));
       run(
           "XADD",

@@ -43,13 +43,12 @@ final class CommandsTarget extends ServerTarget {
 
   static List<String> cases(Path file) {
     return Stream.of(read(file).split("\ncase:"))
-        .map(
-            each ->
-                CASE_LINE
-                    .matcher(each)
-                    .results()
-                    .map(line -> Objects.toString(line.group(1), "") + line.group(2))
-                    .collect(Collectors.joining("\n")))
+        .map(each ->
+            CASE_LINE
+                .matcher(each)
+                .results()
+                .map(line -> Objects.toString(line.group(1), "") + line.group(2))
+                .collect(Collectors.joining("\n")))
         .filter(seed -> !seed.isEmpty() && seed.length() <= MAX_SEED_BYTES)
         .toList();
   }

@@ -76,41 +76,38 @@ class InterleavingsTest {
 
   @Test
   void aMailboxLosesNoWakeup() {
-    explore(
-        () -> {
-          PubSub pubsub = share(new PubSub(1));
-          Loop loop = new Loop(pubsub, 0);
-          publish(pubsub, "a");
-          together(loop::run, () -> publish(pubsub, "bb"));
-          loop.run();
-          check(loop.heard.size() == 2, "a message stays in the mailbox");
-        });
+    explore(() -> {
+      PubSub pubsub = share(new PubSub(1));
+      Loop loop = new Loop(pubsub, 0);
+      publish(pubsub, "a");
+      together(loop::run, () -> publish(pubsub, "bb"));
+      loop.run();
+      check(loop.heard.size() == 2, "a message stays in the mailbox");
+    });
   }
 
   @Test
   void allMailboxesHaveOneOrder() {
-    explore(
-        () -> {
-          PubSub pubsub = share(new PubSub(2));
-          Loop first = new Loop(pubsub, 0);
-          Loop second = new Loop(pubsub, 1);
-          together(() -> publish(pubsub, "a"), () -> publish(pubsub, "bb"));
-          first.run();
-          second.run();
-          check(first.heard.size() == 2 && first.heard.equals(second.heard), "different orders");
-        });
+    explore(() -> {
+      PubSub pubsub = share(new PubSub(2));
+      Loop first = new Loop(pubsub, 0);
+      Loop second = new Loop(pubsub, 1);
+      together(() -> publish(pubsub, "a"), () -> publish(pubsub, "bb"));
+      first.run();
+      second.run();
+      check(first.heard.size() == 2 && first.heard.equals(second.heard), "different orders");
+    });
   }
 
   @Test
   void theEndOfAPauseRunsEachTaskOnce() {
-    explore(
-        () -> {
-          PausedCommands pause = share(new PausedCommands(new ServerConditions()));
-          AtomicInteger runs = new AtomicInteger();
-          pause.begin(1, true);
-          together(pause::end, () -> pause.onEnd(runs::incrementAndGet));
-          check(runs.get() == 1, "the task has not run once");
-        });
+    explore(() -> {
+      PausedCommands pause = share(new PausedCommands(new ServerConditions()));
+      AtomicInteger runs = new AtomicInteger();
+      pause.begin(1, true);
+      together(pause::end, () -> pause.onEnd(runs::incrementAndGet));
+      check(runs.get() == 1, "the task has not run once");
+    });
   }
 
   private static void explore(Runnable scenario) {

@@ -126,13 +126,12 @@ final class PermissionsTarget extends ServerTarget {
     List<String> keys = FIRST_ARGUMENT.matcher(seed).results().map(key -> key.group(1)).toList();
     return Pattern.compile("(?<= )\\w+(?!\\S)")
         .matcher(seed)
-        .replaceAll(
-            word ->
-                switch (keys.indexOf(word.group())) {
-                  case -1 -> "$0";
-                  case 0 -> OWN + first;
-                  default -> OWN + "$0";
-                });
+        .replaceAll(word ->
+            switch (keys.indexOf(word.group())) {
+              case -1 -> "$0";
+              case 0 -> OWN + first;
+              default -> OWN + "$0";
+            });
   }
 
   @Override

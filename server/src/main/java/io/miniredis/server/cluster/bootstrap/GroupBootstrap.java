@@ -265,11 +265,10 @@ public final class GroupBootstrap {
   public CompletableFuture<Boolean> prepare() {
     InitialData data = layout.initialData();
     return agree()
-        .thenCompose(
-            isAgreed ->
-                isAgreed && data != null && self.hasData()
-                    ? loop.compute(() -> prepareImport(data))
-                    : CompletableFuture.completedFuture(isAgreed));
+        .thenCompose(isAgreed ->
+            isAgreed && data != null && self.hasData()
+                ? loop.compute(() -> prepareImport(data))
+                : CompletableFuture.completedFuture(isAgreed));
   }
 
   private boolean prepareImport(InitialData data) {
@@ -324,12 +323,9 @@ public final class GroupBootstrap {
     }
     if (self.hasData()) {
       return chooseFeatureVersion()
-          .thenCompose(
-              raised ->
-                  Futures.all(
-                      layout.otherShards().stream()
-                          .map(shard -> hasFile(shard.iterator()))
-                          .toList()))
+          .thenCompose(raised ->
+              Futures.all(
+                  layout.otherShards().stream().map(shard -> hasFile(shard.iterator())).toList()))
           .thenApply(shards -> adopt(next, !shards.contains(false)));
     }
     if (next.holders().isEmpty()) {
@@ -365,11 +361,10 @@ public final class GroupBootstrap {
       return CompletableFuture.completedFuture(false);
     }
     return ask(shard.next())
-        .thenCompose(
-            other ->
-                other.fingerprint().equals(self.fingerprint())
-                    ? CompletableFuture.completedFuture(true)
-                    : hasFile(shard));
+        .thenCompose(other ->
+            other.fingerprint().equals(self.fingerprint())
+                ? CompletableFuture.completedFuture(true)
+                : hasFile(shard));
   }
 
   private CompletableFuture<Void> refuse(String reason) {

@@ -60,14 +60,13 @@ final class ClusterMigration {
   }
 
   private static void describe(Map<String, Object> fields, ReplyMap map) {
-    fields.forEach(
-        (name, value) -> {
-          if (value instanceof Long number) {
-            map.key(name).integer(number);
-          } else {
-            map.put(name, value.toString());
-          }
-        });
+    fields.forEach((name, value) -> {
+      if (value instanceof Long number) {
+        map.key(name).integer(number);
+      } else {
+        map.put(name, value.toString());
+      }
+    });
     map.end();
   }
 }

@@ -139,9 +139,8 @@ final class TopologyReplies {
     call.reply()
         .integer(
             groupOfArgument(call, topology).members().stream()
-                .filter(
-                    member ->
-                        topology.hasFailed(member) && member.id().equals(call.arg(2).toString()))
+                .filter(member ->
+                    topology.hasFailed(member) && member.id().equals(call.arg(2).toString()))
                 .count());
   }
 
@@ -173,10 +172,8 @@ final class TopologyReplies {
       group
           .slots()
           .ranges()
-          .forEach(
-              range ->
-                  line.add(
-                      range.first() + (range.first() == range.last() ? "" : "-" + range.last())));
+          .forEach(range ->
+              line.add(range.first() + (range.first() == range.last() ? "" : "-" + range.last())));
     }
     if (master && myself) {
       topology.migrating().forEach((slot, to) -> line.add("[" + slot + "->-" + to.id() + "]"));
@@ -205,13 +202,12 @@ final class TopologyReplies {
     }
     ReplyWriter reply = call.reply();
     reply.array(ranges.size());
-    ranges.forEach(
-        (range, members) -> {
-          reply.array(2L + members.size());
-          reply.integer(range.first());
-          reply.integer(range.last());
-          members.forEach(member -> slotOwner(reply, node.endpoints(), member));
-        });
+    ranges.forEach((range, members) -> {
+      reply.array(2L + members.size());
+      reply.integer(range.first());
+      reply.integer(range.last());
+      members.forEach(member -> slotOwner(reply, node.endpoints(), member));
+    });
   }
 
   /**

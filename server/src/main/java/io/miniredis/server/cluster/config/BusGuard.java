@@ -101,13 +101,12 @@ public final class BusGuard {
       return Futures.done();
     }
     // Check again under the locks, because a CONFIG SET may have been in progress.
-    return loop.exclusively(
-        () -> {
-          String violation = violation();
-          if (violation != null) {
-            member.failed(ofStoredUsers(violation));
-          }
-        });
+    return loop.exclusively(() -> {
+      String violation = violation();
+      if (violation != null) {
+        member.failed(ofStoredUsers(violation));
+      }
+    });
   }
 
   private static String ofStoredUsers(String violation) {

@@ -153,19 +153,17 @@ public final class ClusterUsers {
   public CompletableFuture<Void> catchUp() {
     return enforced
         .catchUp()
-        .thenCompose(
-            done -> {
-              GroupInfo source = sourceOfUpdates();
-              enforced.updateLease(/* awaitsUsers= */ source != null);
-              if (source == null || source.usersVersion().equals(refused)) {
-                return Futures.done();
-              }
-              Stream<NodeAddress> members =
-                  Stream.concat(Stream.of(source.leader()), source.replicas().stream());
-              return fetchFromAny(
-                  members.filter(node -> !node.equals(view.self())).iterator(),
-                  source.usersVersion());
-            });
+        .thenCompose(done -> {
+          GroupInfo source = sourceOfUpdates();
+          enforced.updateLease(/* awaitsUsers= */ source != null);
+          if (source == null || source.usersVersion().equals(refused)) {
+            return Futures.done();
+          }
+          Stream<NodeAddress> members =
+              Stream.concat(Stream.of(source.leader()), source.replicas().stream());
+          return fetchFromAny(
+              members.filter(node -> !node.equals(view.self())).iterator(), source.usersVersion());
+        });
   }
 
   /**
@@ -175,12 +173,11 @@ public final class ClusterUsers {
   CompletableFuture<Void> requireKnownCopy() {
     GroupInfo source = sourceOfUpdates();
     return catchUp()
-        .thenRun(
-            () -> {
-              if (source != null && source.usersVersion().isNewerThan(enforced.users().version())) {
-                throw CommandError.of("ERR No member has sent the newest users");
-              }
-            });
+        .thenRun(() -> {
+          if (source != null && source.usersVersion().isNewerThan(enforced.users().version())) {
+            throw CommandError.of("ERR No member has sent the newest users");
+          }
+        });
   }
 
   private CompletableFuture<Void> fetchFromAny(Iterator<NodeAddress> nodes, ConfigVersion wanted) {
@@ -200,12 +197,11 @@ public final class ClusterUsers {
       return Futures.done();
     }
     return fetch(home.leader(), home.usersVersion())
-        .thenAccept(
-            isFetched -> {
-              if (!isFetched) {
-                throw CommandError.of("ERR the shard with slot 0 has not sent the users");
-              }
-            });
+        .thenAccept(isFetched -> {
+          if (!isFetched) {
+            throw CommandError.of("ERR the shard with slot 0 has not sent the users");
+          }
+        });
   }
 
   private CompletableFuture<Boolean> fetch(NodeAddress node, ConfigVersion wanted) {

@@ -192,18 +192,16 @@ public final class ConfigCommands implements ReplicatedConfig {
         .thenRun(() -> editor.requireClosedBus(enforced.users().lines(), loaded))
         .thenCompose(done -> readOnAll(loaded, /* adopts= */ false))
         .thenCompose(done -> readOnAll(loaded, /* adopts= */ true))
-        .thenCompose(
-            done ->
-                loop.when(() -> enforced.users().files().agreed().equals(loaded), MAX_RETRY_MILLIS))
-        .thenCompose(
-            isAgreed -> {
-              if (!isAgreed) {
-                throw CommandError.of(
-                    "ERR Not all nodes have reported their ACL file yet (see CLUSTER CONFIG-DIFF), so "
-                        + StableErrors.OUTCOME_UNKNOWN);
-              }
-              return spread(empty, /* revokes= */ true, heartbeats.removedCaughtUpNanos());
-            })
+        .thenCompose(done ->
+            loop.when(() -> enforced.users().files().agreed().equals(loaded), MAX_RETRY_MILLIS))
+        .thenCompose(isAgreed -> {
+          if (!isAgreed) {
+            throw CommandError.of(
+                "ERR Not all nodes have reported their ACL file yet (see CLUSTER CONFIG-DIFF), so "
+                    + StableErrors.OUTCOME_UNKNOWN);
+          }
+          return spread(empty, /* revokes= */ true, heartbeats.removedCaughtUpNanos());
+        })
         .thenApply(done -> 0L);
   }
 
@@ -219,15 +217,14 @@ public final class ConfigCommands implements ReplicatedConfig {
                   problems.add(node.endpoint() + " (" + e.line().replaceFirst("^ERR ", "") + ")")));
     }
     return Futures.all(answers)
-        .thenRun(
-            () -> {
-              if (!problems.isEmpty()) {
-                throw CommandError.of(
-                    "ERR ACL LOAD needs the same users in the files of all nodes, but has failed on "
-                        + String.join(", ", problems)
-                        + (adopts ? "; " + StableErrors.OUTCOME_UNKNOWN : ". Nothing has changed"));
-              }
-            });
+        .thenRun(() -> {
+          if (!problems.isEmpty()) {
+            throw CommandError.of(
+                "ERR ACL LOAD needs the same users in the files of all nodes, but has failed on "
+                    + String.join(", ", problems)
+                    + (adopts ? "; " + StableErrors.OUTCOME_UNKNOWN : ". Nothing has changed"));
+          }
+        });
   }
 
   /**
@@ -282,20 +279,16 @@ public final class ConfigCommands implements ReplicatedConfig {
         call,
         commit ->
             (setsPassword ? setPassword(commit, after) : Futures.done())
-                .thenCompose(
-                    done ->
-                        shared.isEmpty()
-                            ? nothing()
-                            : commit.apply(ConfigChange.ofSettings(shared))),
+                .thenCompose(done ->
+                    shared.isEmpty() ? nothing() : commit.apply(ConfigChange.ofSettings(shared))),
         () -> config.restore(before, setting -> !select(own, setting::equals).isEmpty()));
   }
 
   private CompletableFuture<Void> setPassword(Commit commit, Config next) {
     return setUser(commit, Users.DEFAULT, Users.rulesOfRequirepass(next.get(Settings.REQUIREPASS)))
-        .thenCompose(
-            done ->
-                loop.exclusively(
-                    () -> config.put(Settings.REQUIREPASS, next.get(Settings.REQUIREPASS))));
+        .thenCompose(done ->
+            loop.exclusively(
+                () -> config.put(Settings.REQUIREPASS, next.get(Settings.REQUIREPASS))));
   }
 
   private static List<Config.Pair> select(List<Config.Pair> pairs, Predicate<Setting<?>> which) {
@@ -310,12 +303,11 @@ public final class ConfigCommands implements ReplicatedConfig {
    */
   @Override
   public void replace(List<User> nextUsers, Config nextSettings) {
-    loop.await(
-        () ->
-            clusterUsers
-                .catchUp()
-                .thenCompose(done -> replaceUsers(nextUsers))
-                .thenCompose(done -> replaceSettings(nextSettings)));
+    loop.await(() ->
+        clusterUsers
+            .catchUp()
+            .thenCompose(done -> replaceUsers(nextUsers))
+            .thenCompose(done -> replaceSettings(nextSettings)));
   }
 
   private CompletableFuture<Long> replaceUsers(List<User> next) {
@@ -379,20 +371,18 @@ public final class ConfigCommands implements ReplicatedConfig {
         };
     Supplier<CompletableFuture<LongSupplier>> operation =
         () ->
-            Futures.attempt(
-                    () ->
-                        work.apply(change -> send(change, admit, loop.millis() + MAX_RETRY_MILLIS)))
-                .handle(
-                    (result, failure) -> {
-                      enforced.spare(null);
-                      return () -> {
-                        if (failure != null) {
-                          undo.run();
-                          throw Futures.asException(failure);
-                        }
-                        return result;
-                      };
-                    });
+            Futures.attempt(() ->
+                    work.apply(change -> send(change, admit, loop.millis() + MAX_RETRY_MILLIS)))
+                .handle((result, failure) -> {
+                  enforced.spare(null);
+                  return () -> {
+                    if (failure != null) {
+                      undo.run();
+                      throw Futures.asException(failure);
+                    }
+                    return result;
+                  };
+                });
     return loop.offload(call, () -> oneAtATime.run(operation)).getAsLong();
   }
 
@@ -418,11 +408,10 @@ public final class ConfigCommands implements ReplicatedConfig {
     return loop.retry(
         () ->
             reachLeader(change)
-                .thenCompose(
-                    leader -> {
-                      admit.run();
-                      return commitOn(leader, change);
-                    }),
+                .thenCompose(leader -> {
+                  admit.run();
+                  return commitOn(leader, change);
+                }),
         error -> error.line().equals(ConfigEditor.NOT_NOW.line()),
         deadline);
   }
@@ -459,20 +448,18 @@ public final class ConfigCommands implements ReplicatedConfig {
   private CompletableFuture<Long> commitOn(NodeAddress leader, ConfigChange change) {
     return loop.adopt(
             rpc.send(leader, ClusterRpc.Request.CHANGE_CONFIG, change::write), failure -> UNKNOWN)
-        .thenCompose(
-            in -> {
-              long deleted = in.number();
-              boolean revokes = in.flag();
-              boolean isOnlyRecord = in.flag();
-              long removedNanos = in.number();
-              heartbeats.learn(ClusterMetadata.read(in));
-              if (isOnlyRecord) {
-                return nothing();
-              }
-              return spread(
-                      change, revokes, Math.max(removedNanos, heartbeats.removedCaughtUpNanos()))
-                  .thenApply(done -> deleted);
-            });
+        .thenCompose(in -> {
+          long deleted = in.number();
+          boolean revokes = in.flag();
+          boolean isOnlyRecord = in.flag();
+          long removedNanos = in.number();
+          heartbeats.learn(ClusterMetadata.read(in));
+          if (isOnlyRecord) {
+            return nothing();
+          }
+          return spread(change, revokes, Math.max(removedNanos, heartbeats.removedCaughtUpNanos()))
+              .thenApply(done -> deleted);
+        });
   }
 
   /**

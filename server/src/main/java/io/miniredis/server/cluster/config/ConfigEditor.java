@@ -109,11 +109,10 @@ public final class ConfigEditor {
         ClusterRpc.Request.CHANGE_CONFIG,
         (in, out) ->
             commit(ConfigChange.read(in))
-                .thenAccept(
-                    outcome -> {
-                      out.number(outcome.deleted).flag(outcome.revokes).flag(outcome.isOnlyRecord);
-                      view.metadata().write(out.number(heartbeats.removedCaughtUpNanos()));
-                    }));
+                .thenAccept(outcome -> {
+                  out.number(outcome.deleted).flag(outcome.revokes).flag(outcome.isOnlyRecord);
+                  view.metadata().write(out.number(heartbeats.removedCaughtUpNanos()));
+                }));
   }
 
   // ---- the bootstrap
@@ -204,10 +203,9 @@ public final class ConfigEditor {
   private CompletableFuture<Outcome> refuse(CommandError refusal, Leadership leadership) {
     return member
         .commit(leadership, () -> {})
-        .handle(
-            (confirmed, failure) -> {
-              throw failure == null ? refusal : NOT_NOW;
-            });
+        .handle((confirmed, failure) -> {
+          throw failure == null ? refusal : NOT_NOW;
+        });
   }
 
   private void apply(ConfigChange change, GroupState state) {
@@ -307,15 +305,14 @@ public final class ConfigEditor {
       RecordedFiles recorded, Map<String, String> before, Map<String, String> after) {
     Map<String, List<String>> revoked = new HashMap<>();
     for (Map<String, String> lines : recorded.differences().values()) {
-      lines.forEach(
-          (key, line) -> {
-            Set<String> hashes = new TreeSet<>(recorded.revoked().getOrDefault(key, List.of()));
-            hashes.addAll(ConfigLines.passwordsOf(ConfigLines.get(before, key)));
-            hashes.removeAll(ConfigLines.passwordsOf(ConfigLines.get(after, key)));
-            hashes.retainAll(ConfigLines.passwordsOf(line));
-            hashes.addAll(revoked.getOrDefault(key, List.of()));
-            revoked.put(key, List.copyOf(hashes));
-          });
+      lines.forEach((key, line) -> {
+        Set<String> hashes = new TreeSet<>(recorded.revoked().getOrDefault(key, List.of()));
+        hashes.addAll(ConfigLines.passwordsOf(ConfigLines.get(before, key)));
+        hashes.removeAll(ConfigLines.passwordsOf(ConfigLines.get(after, key)));
+        hashes.retainAll(ConfigLines.passwordsOf(line));
+        hashes.addAll(revoked.getOrDefault(key, List.of()));
+        revoked.put(key, List.copyOf(hashes));
+      });
     }
     revoked.values().removeIf(List::isEmpty);
     return new RecordedFiles(recorded.agreed(), recorded.differences(), revoked);
@@ -353,11 +350,10 @@ public final class ConfigEditor {
         .commit(
             own,
             () ->
-                editor.update(
-                    state -> {
-                      state.users = state.users.newer(enforced.users());
-                      change.accept(state);
-                    }))
+                editor.update(state -> {
+                  state.users = state.users.newer(enforced.users());
+                  change.accept(state);
+                }))
         .thenCompose(done -> enforced.catchUp());
   }
 
@@ -437,18 +433,17 @@ public final class ConfigEditor {
   private RecordedFiles applyAgreed(
       ConfigTable table, List<NodeAddress> nodes, Map<String, String> inForce) {
     Map<String, String> changes = changes(table.files(), nodes);
-    changes.forEach(
-        (key, line) -> {
-          String next = ConfigLines.isOfUsers(key) ? syntax.afterChange(table, key, line) : line;
-          String name = EnforcedConfig.loggable(config, key);
-          LOG.info("The files of all nodes have changed '{}'", name);
-          if (ConfigLines.isOfUsers(key)
-              && differInRights(inForce.get(key), table.files().agreed().get(key))
-              && differInRights(inForce.get(key), next)) {
-            LOG.warn("The files replace the rights that a command had given to '{}'", name);
-          }
-          ConfigLines.put(inForce, key, next);
-        });
+    changes.forEach((key, line) -> {
+      String next = ConfigLines.isOfUsers(key) ? syntax.afterChange(table, key, line) : line;
+      String name = EnforcedConfig.loggable(config, key);
+      LOG.info("The files of all nodes have changed '{}'", name);
+      if (ConfigLines.isOfUsers(key)
+          && differInRights(inForce.get(key), table.files().agreed().get(key))
+          && differInRights(inForce.get(key), next)) {
+        LOG.warn("The files replace the rights that a command had given to '{}'", name);
+      }
+      ConfigLines.put(inForce, key, next);
+    });
     return table.files().agreeOn(changes, nodes);
   }
 

@@ -200,18 +200,17 @@ public final class EnforcedConfig {
    * newer than the current one.
    */
   void enforce(ConfigTable nextUsers, ConfigTable nextSettings) {
-    member.exclusively(
-        () -> {
-          if (nextSettings.version().isNewerThan(enforcedSettings.version())) {
-            syntax.sharedSettings().forEach(setting -> enforce(setting, nextSettings.lines()));
-            enforcedSettings = nextSettings;
-          }
-          if (nextUsers.version().isNewerThan(enforcedUsers.version())) {
-            enforceUsers(nextUsers);
-            enforcedUsers = nextUsers;
-            status.change(last -> last.withUsers(nextUsers.version()));
-          }
-        });
+    member.exclusively(() -> {
+      if (nextSettings.version().isNewerThan(enforcedSettings.version())) {
+        syntax.sharedSettings().forEach(setting -> enforce(setting, nextSettings.lines()));
+        enforcedSettings = nextSettings;
+      }
+      if (nextUsers.version().isNewerThan(enforcedUsers.version())) {
+        enforceUsers(nextUsers);
+        enforcedUsers = nextUsers;
+        status.change(last -> last.withUsers(nextUsers.version()));
+      }
+    });
     onChange.run();
   }
 

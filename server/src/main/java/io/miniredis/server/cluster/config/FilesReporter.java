@@ -79,16 +79,15 @@ public final class FilesReporter {
 
   private CompletableFuture<Void> read(Map<String, String> expected, boolean adopts) {
     return loop.compute(files::readUsers)
-        .thenAccept(
-            own -> {
-              if (!own.equals(expected)) {
-                throw CommandError.of("ERR differs in " + ConfigLines.differences(own, expected));
-              }
-              if (adopts) {
-                files.setUsers(own);
-                schedule();
-              }
-            });
+        .thenAccept(own -> {
+          if (!own.equals(expected)) {
+            throw CommandError.of("ERR differs in " + ConfigLines.differences(own, expected));
+          }
+          if (adopts) {
+            files.setUsers(own);
+            schedule();
+          }
+        });
   }
 
   private CompletableFuture<?> report() {
@@ -103,12 +102,11 @@ public final class FilesReporter {
   private CompletableFuture<?> reportUsers() {
     return report(
             Kind.REPORT_USERS, enforced.users().newer(view.committedState().users), files.users())
-        .thenRun(
-            () -> {
-              failingSinceMillis = null;
-              hasWarned = false;
-              isReady = true;
-            });
+        .thenRun(() -> {
+          failingSinceMillis = null;
+          hasWarned = false;
+          isReady = true;
+        });
   }
 
   private CompletableFuture<?> report(Kind kind, ConfigTable table, Map<String, String> lines) {

@@ -227,12 +227,11 @@ public final class ControlLoop implements Executor, Ticker, AutoCloseable {
   public <T> CompletableFuture<T> adopt(
       CompletableFuture<T> foreign, Function<Throwable, CommandError> fallback) {
     return onLoop(
-        foreign.exceptionally(
-            failure -> {
-              throw Futures.causeOf(failure) instanceof CommandError error
-                  ? error
-                  : fallback.apply(failure);
-            }));
+        foreign.exceptionally(failure -> {
+          throw Futures.causeOf(failure) instanceof CommandError error
+              ? error
+              : fallback.apply(failure);
+        }));
   }
 
   /** Retries a step after each transient error, until {@link #millis} reaches the deadline. */
@@ -267,11 +266,10 @@ public final class ControlLoop implements Executor, Ticker, AutoCloseable {
   /** Runs a job that may block and has no result, such as a write to disk, on a helper thread. */
   public CompletableFuture<Void> run(Runnable job) {
     return Futures.withoutResult(
-        compute(
-            () -> {
-              job.run();
-              return true;
-            }));
+        compute(() -> {
+          job.run();
+          return true;
+        }));
   }
 
   private <T> CompletableFuture<T> onLoop(CompletableFuture<T> foreign) {

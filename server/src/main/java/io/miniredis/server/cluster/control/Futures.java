@@ -63,11 +63,10 @@ public final class Futures {
   public static <T> CompletableFuture<T> recoverWith(
       Supplier<CompletableFuture<T>> step, Function<CommandError, CompletableFuture<T>> fallback) {
     return attempt(step)
-        .exceptionallyCompose(
-            failure ->
-                causeOf(failure) instanceof CommandError error
-                    ? fallback.apply(error)
-                    : CompletableFuture.failedFuture(failure));
+        .exceptionallyCompose(failure ->
+            causeOf(failure) instanceof CommandError error
+                ? fallback.apply(error)
+                : CompletableFuture.failedFuture(failure));
   }
 
   /**
@@ -131,15 +130,14 @@ public final class Futures {
 
   private static CompletableFuture<Void> logged(Supplier<CompletableFuture<?>> operation) {
     return attempt(() -> withoutResult(operation.get()))
-        .exceptionally(
-            failure -> {
-              if (causeOf(failure) instanceof CommandError error) {
-                LOG.debug("A cluster task was aborted: {}", error.getMessage());
-              } else {
-                LOG.error("A cluster task failed", causeOf(failure));
-              }
-              return null;
-            });
+        .exceptionally(failure -> {
+          if (causeOf(failure) instanceof CommandError error) {
+            LOG.debug("A cluster task was aborted: {}", error.getMessage());
+          } else {
+            LOG.error("A cluster task failed", causeOf(failure));
+          }
+          return null;
+        });
   }
 
   /**
@@ -177,9 +175,8 @@ public final class Futures {
 
   static <T> void relay(CompletableFuture<T> from, CompletableFuture<T> to) {
     var unused =
-        from.handle(
-            (result, failure) ->
-                failure == null ? to.complete(result) : to.completeExceptionally(failure));
+        from.handle((result, failure) ->
+            failure == null ? to.complete(result) : to.completeExceptionally(failure));
   }
 
   static <T> void completeWith(Supplier<T> job, CompletableFuture<T> result) {

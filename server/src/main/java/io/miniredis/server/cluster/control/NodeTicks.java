@@ -36,11 +36,10 @@ public final class NodeTicks {
 
   /** Starts the node's periodic work. Any thread may call it. */
   public void start() {
-    loop.execute(
-        () -> {
-          hurriedNanos = loop.nanos();
-          schedule();
-        });
+    loop.execute(() -> {
+      hurriedNanos = loop.nanos();
+      schedule();
+    });
   }
 
   /**

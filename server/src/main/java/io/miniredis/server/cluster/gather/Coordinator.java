@@ -266,13 +266,12 @@ public final class Coordinator implements OtherGroups {
         pending.put(group, counted(send(group, request, arguments), early));
       }
       List<byte[]> responses = new ArrayList<>();
-      pending.forEach(
-          (group, response) -> {
-            if (!group.slots().isEmpty()
-                || response.handle((bytes, failure) -> failure == null).join()) {
-              responses.add(await(group, response));
-            }
-          });
+      pending.forEach((group, response) -> {
+        if (!group.slots().isEmpty()
+            || response.handle((bytes, failure) -> failure == null).join()) {
+          responses.add(await(group, response));
+        }
+      });
       return responses;
     } finally {
       for (CompletableFuture<byte[]> response : pending.values()) {
@@ -284,11 +283,10 @@ public final class Coordinator implements OtherGroups {
 
   private static CompletableFuture<byte[]> counted(
       CompletableFuture<byte[]> response, HeapLease lease) {
-    return response.thenApply(
-        bytes -> {
-          lease.add(HeapSize.ofBytes(bytes.length));
-          return bytes;
-        });
+    return response.thenApply(bytes -> {
+      lease.add(HeapSize.ofBytes(bytes.length));
+      return bytes;
+    });
   }
 
   private CompletableFuture<byte[]> send(
@@ -341,8 +339,7 @@ public final class Coordinator implements OtherGroups {
   private boolean hasFailedGroup() {
     Topology topology = view.topology();
     return topology.groups().stream()
-        .anyMatch(
-            group ->
-                !group.slots().isEmpty() && group.members().stream().allMatch(topology::hasFailed));
+        .anyMatch(group ->
+            !group.slots().isEmpty() && group.members().stream().allMatch(topology::hasFailed));
   }
 }

@@ -73,11 +73,10 @@ public final class SharedDefinitions {
         ClusterRpc.Request.CATCH_UP,
         in ->
             catchUp()
-                .thenCompose(
-                    done ->
-                        in.flag()
-                            ? Futures.withoutResult(loop.adopt(extensions.rebuilt()))
-                            : Futures.done())
+                .thenCompose(done ->
+                    in.flag()
+                        ? Futures.withoutResult(loop.adopt(extensions.rebuilt()))
+                        : Futures.done())
                 .thenApply(done -> new byte[0]));
   }
 
@@ -92,14 +91,13 @@ public final class SharedDefinitions {
    */
   long digest() {
     if (digest.version != extensions.version()) {
-      member.exclusively(
-          () ->
-              digest =
-                  new Digest(
-                      extensions.version(),
-                      extensions.definitions().keySet().stream()
-                          .mapToLong(SharedDefinitions::hash)
-                          .sum()));
+      member.exclusively(() ->
+          digest =
+              new Digest(
+                  extensions.version(),
+                  extensions.definitions().keySet().stream()
+                      .mapToLong(SharedDefinitions::hash)
+                      .sum()));
     }
     return digest.value;
   }
@@ -150,19 +148,16 @@ public final class SharedDefinitions {
       return Futures.done();
     }
     return currentDigest()
-        .thenCompose(
-            own ->
-                loop.adopt(
-                    requests.send(
-                        home.leader(), ClusterRpc.Request.DEFINITIONS, out -> out.number(own))))
-        .thenCompose(
-            response -> {
-              WireReader in = new WireReader(response);
-              return in.isAtEnd()
-                  ? Futures.done()
-                  : member.commit(
-                      () -> adopt(new LinkedHashSet<>(in.list(() -> in.list(in::text)))));
-            });
+        .thenCompose(own ->
+            loop.adopt(
+                requests.send(
+                    home.leader(), ClusterRpc.Request.DEFINITIONS, out -> out.number(own))))
+        .thenCompose(response -> {
+          WireReader in = new WireReader(response);
+          return in.isAtEnd()
+              ? Futures.done()
+              : member.commit(() -> adopt(new LinkedHashSet<>(in.list(() -> in.list(in::text)))));
+        });
   }
 
   private void adopt(Set<List<String>> wanted) {
@@ -174,12 +169,11 @@ public final class SharedDefinitions {
     Deque<List<String>> removals = new ArrayDeque<>();
     extensions
         .definitions()
-        .forEach(
-            (definition, state) -> {
-              if (!wanted.contains(definition)) {
-                removals.push(state.removal(definition));
-              }
-            });
+        .forEach((definition, state) -> {
+          if (!wanted.contains(definition)) {
+            removals.push(state.removal(definition));
+          }
+        });
     keyspace.execute(encode(new LinkedHashSet<>(removals)));
     wanted.removeAll(extensions.definitions().keySet());
     keyspace.execute(encode(wanted));

@@ -390,17 +390,16 @@ public final class Heartbeats {
   private void beat(long interval) {
     updatePeers();
     long timeout = config.number(Settings.CLUSTER_NODE_TIMEOUT);
-    peers.forEach(
-        (address, peer) -> {
-          // Contact a new leader at once: Sentinel cannot report it to clients until its heartbeat
-          // response has announced its address.
-          boolean urgent =
-              peer.contact.announcement == null && address.equals(member.status().electedLeader());
-          boolean due = urgent || loop.nanos() - peer.sentNanos >= interval;
-          if (interval == 0 || (peer.unanswered.get() == 0 && due)) {
-            var unused = send(address, peer, timeout);
-          }
-        });
+    peers.forEach((address, peer) -> {
+      // Contact a new leader at once: Sentinel cannot report it to clients until its heartbeat
+      // response has announced its address.
+      boolean urgent =
+          peer.contact.announcement == null && address.equals(member.status().electedLeader());
+      boolean due = urgent || loop.nanos() - peer.sentNanos >= interval;
+      if (interval == 0 || (peer.unanswered.get() == 0 && due)) {
+        var unused = send(address, peer, timeout);
+      }
+    });
   }
 
   /**
@@ -439,14 +438,13 @@ public final class Heartbeats {
    */
   public CompletableFuture<MemberReport> askForReport(NodeAddress other) {
     return rpc.call(other, ClusterRpc.Request.HEARTBEAT, ClusterMetadata.EMPTY::write)
-        .thenApply(
-            in -> {
-              ClusterMetadata.read(in);
-              // Skip the node's replication offset.
-              in.number();
-              Announcement.read(in);
-              return MemberReport.read(in);
-            });
+        .thenApply(in -> {
+          ClusterMetadata.read(in);
+          // Skip the node's replication offset.
+          in.number();
+          Announcement.read(in);
+          return MemberReport.read(in);
+        });
   }
 
   /**

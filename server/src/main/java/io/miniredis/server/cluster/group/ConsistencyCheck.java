@@ -168,18 +168,16 @@ public final class ConsistencyCheck {
   private CompletableFuture<Void> askLeader(Consumer<WireWriter> arguments) {
     return member
         .whenElected()
-        .thenCompose(
-            elected -> {
-              NodeAddress leader = member.leader();
-              if (leader == null) {
-                throw NO_LEADER;
-              }
-              return Futures.withoutResult(
-                  loop.adopt(
-                      longRequests.send(leader, ClusterRpc.Request.VERIFY, arguments),
-                      failure ->
-                          incomplete("the leader " + leader.endpoint() + " does not respond")));
-            });
+        .thenCompose(elected -> {
+          NodeAddress leader = member.leader();
+          if (leader == null) {
+            throw NO_LEADER;
+          }
+          return Futures.withoutResult(
+              loop.adopt(
+                  longRequests.send(leader, ClusterRpc.Request.VERIFY, arguments),
+                  failure -> incomplete("the leader " + leader.endpoint() + " does not respond")));
+        });
   }
 
   private CompletableFuture<byte[]> verifyAsLeader() {
@@ -218,12 +216,11 @@ public final class ConsistencyCheck {
   private CompletableFuture<Verdict> repairAll(Leadership own, int repairsLeft) {
     mayEndDispute = null;
     return check(own, 1, ATTEMPTS_PER_REQUEST, /* isLeaderChosen= */ true)
-        .thenCompose(
-            attempt ->
-                attempt.toRepair.isEmpty() || repairsLeft == 0
-                    ? CompletableFuture.completedFuture(attempt.verdict)
-                    : repair(own, attempt.toRepair.get(0))
-                        .thenCompose(done -> repairAll(own, repairsLeft - 1)));
+        .thenCompose(attempt ->
+            attempt.toRepair.isEmpty() || repairsLeft == 0
+                ? CompletableFuture.completedFuture(attempt.verdict)
+                : repair(own, attempt.toRepair.get(0))
+                    .thenCompose(done -> repairAll(own, repairsLeft - 1)));
   }
 
   private static byte[] response(Verdict verdict) {
@@ -263,11 +260,10 @@ public final class ConsistencyCheck {
       return Futures.done();
     }
     return Futures.attempt(() -> checkAndRepair(member.requireServing(), waiting))
-        .whenComplete(
-            (isSettled, failure) -> {
-              waiting.forEach(request -> request.completeExceptionally(NO_LEADER));
-              backOff(failure == null && isSettled);
-            })
+        .whenComplete((isSettled, failure) -> {
+          waiting.forEach(request -> request.completeExceptionally(NO_LEADER));
+          backOff(failure == null && isSettled);
+        })
         .thenAccept(isSettled -> {});
   }
 
@@ -278,15 +274,13 @@ public final class ConsistencyCheck {
   private CompletableFuture<Boolean> checkAndRepair(
       Leadership own, List<CompletableFuture<Verdict>> waiting) {
     return check(own, 1, waiting.isEmpty() ? 1 : ATTEMPTS_PER_REQUEST, /* isLeaderChosen= */ false)
-        .thenCompose(
-            attempt -> {
-              waiting.forEach(request -> request.complete(attempt.verdict));
-              isRepeatWanted = attempt.wasBusy || !attempt.toRepair.isEmpty();
-              return Futures.forEach(attempt.toRepair, follower -> repair(own, follower))
-                  .thenApply(
-                      done ->
-                          attempt.verdict.outcome() == Verdict.Outcome.EQUAL && !isRepeatWanted);
-            });
+        .thenCompose(attempt -> {
+          waiting.forEach(request -> request.complete(attempt.verdict));
+          isRepeatWanted = attempt.wasBusy || !attempt.toRepair.isEmpty();
+          return Futures.forEach(attempt.toRepair, follower -> repair(own, follower))
+              .thenApply(
+                  done -> attempt.verdict.outcome() == Verdict.Outcome.EQUAL && !isRepeatWanted);
+        });
   }
 
   private CompletableFuture<Void> repair(Leadership own, NodeAddress follower) {
@@ -308,36 +302,34 @@ public final class ConsistencyCheck {
   private CompletableFuture<Attempt> check(
       Leadership own, int number, int attempts, boolean isLeaderChosen) {
     return attempt(own, isLeaderChosen)
-        .thenCompose(
-            attempt -> {
-              Verdict.Outcome outcome = attempt.verdict.outcome();
-              if (attempt.wasBusy && number < attempts && outcome != Verdict.Outcome.DIFFERENT) {
-                return loop.delay(TimeUnit.NANOSECONDS.toMillis(FIRST_RETRY_NANOS) << (number - 1))
-                    .thenCompose(later -> check(own, number + 1, attempts, isLeaderChosen));
-              }
-              if (outcome == Verdict.Outcome.INCOMPLETE) {
-                LOG.info("Consistency check incomplete: {}", attempt.verdict.details());
-              }
-              return CompletableFuture.completedFuture(attempt);
-            });
+        .thenCompose(attempt -> {
+          Verdict.Outcome outcome = attempt.verdict.outcome();
+          if (attempt.wasBusy && number < attempts && outcome != Verdict.Outcome.DIFFERENT) {
+            return loop.delay(TimeUnit.NANOSECONDS.toMillis(FIRST_RETRY_NANOS) << (number - 1))
+                .thenCompose(later -> check(own, number + 1, attempts, isLeaderChosen));
+          }
+          if (outcome == Verdict.Outcome.INCOMPLETE) {
+            LOG.info("Consistency check incomplete: {}", attempt.verdict.details());
+          }
+          return CompletableFuture.completedFuture(attempt);
+        });
   }
 
   private CompletableFuture<Attempt> attempt(Leadership own, boolean isLeaderChosen) {
     AtomicReference<@Nullable LogPosition> proposed = new AtomicReference<>();
     return member
         .commit(own, () -> proposed.set(digests.propose(own)))
-        .thenCompose(
-            committed -> {
-              LogPosition position = proposed.get();
-              return position == null
-                  ? CompletableFuture.completedFuture(
-                      new Attempt(
-                          compare(Map.of(self, DigestReport.of(State.BUSY)), false, isLeaderChosen),
-                          true,
-                          List.of()))
-                  : collect(own, position)
-                      .thenCompose(reports -> evaluate(own, position, reports, isLeaderChosen));
-            });
+        .thenCompose(committed -> {
+          LogPosition position = proposed.get();
+          return position == null
+              ? CompletableFuture.completedFuture(
+                  new Attempt(
+                      compare(Map.of(self, DigestReport.of(State.BUSY)), false, isLeaderChosen),
+                      true,
+                      List.of()))
+              : collect(own, position)
+                  .thenCompose(reports -> evaluate(own, position, reports, isLeaderChosen));
+        });
   }
 
   private CompletableFuture<Map<NodeAddress, DigestReport>> collect(
@@ -381,9 +373,8 @@ public final class ConsistencyCheck {
     DataDigest digest = own == null ? null : own.digest();
     long mayAgree =
         reports.values().stream()
-            .filter(
-                each ->
-                    each.state() == State.BUSY || (digest != null && digest.equals(each.digest())))
+            .filter(each ->
+                each.state() == State.BUSY || (digest != null && digest.equals(each.digest())))
             .count();
     return 2 * mayAgree > reports.size();
   }
@@ -404,15 +395,14 @@ public final class ConsistencyCheck {
       Map<NodeAddress, DigestReport> reports, boolean wasDisputed, boolean isLeaderChosen) {
     Map<NodeAddress, DataDigest> known = new LinkedHashMap<>();
     Map<NodeAddress, String> missing = new LinkedHashMap<>();
-    reports.forEach(
-        (node, report) -> {
-          DataDigest digest = report.digest();
-          if (digest == null) {
-            missing.put(node, report.state().reason);
-          } else {
-            known.put(node, digest);
-          }
-        });
+    reports.forEach((node, report) -> {
+      DataDigest digest = report.digest();
+      if (digest == null) {
+        missing.put(node, report.state().reason);
+      } else {
+        known.put(node, digest);
+      }
+    });
     return Verdict.of(self, known, missing, wasDisputed, isLeaderChosen);
   }
 
@@ -426,14 +416,13 @@ public final class ConsistencyCheck {
       throw NO_LEADER;
     }
     return ask(node, position)
-        .thenCompose(
-            report -> {
-              boolean mayArrive =
-                  report.state() == State.BEHIND && loop.nanos() - begin < MAX_LAG_NANOS;
-              return report.state() == State.WORKING || mayArrive
-                  ? finalReport(own, node, position, begin)
-                  : CompletableFuture.completedFuture(report);
-            });
+        .thenCompose(report -> {
+          boolean mayArrive =
+              report.state() == State.BEHIND && loop.nanos() - begin < MAX_LAG_NANOS;
+          return report.state() == State.WORKING || mayArrive
+              ? finalReport(own, node, position, begin)
+              : CompletableFuture.completedFuture(report);
+        });
   }
 
   private CompletableFuture<DigestReport> ask(NodeAddress node, LogPosition position) {
@@ -451,12 +440,11 @@ public final class ConsistencyCheck {
   private CompletableFuture<?> announce(
       LogPosition position, Verdict verdict, Map<NodeAddress, DigestReport> reports) {
     List<CompletableFuture<Boolean>> sent = new ArrayList<>();
-    reports.forEach(
-        (node, report) -> {
-          if (report.state() != State.UNREACHABLE) {
-            sent.add(tell(node, position, verdict));
-          }
-        });
+    reports.forEach((node, report) -> {
+      if (report.state() != State.UNREACHABLE) {
+        sent.add(tell(node, position, verdict));
+      }
+    });
     return Futures.all(sent);
   }
 

@@ -90,11 +90,10 @@ final class DataRepair {
     SpillBuffer file = keyspace.newSpillBuffer();
     return loop.compute(() -> write(own, follower, file))
         .thenCompose(position -> Futures.forEach(position.stream().toList(), end))
-        .whenComplete(
-            (done, failure) -> {
-              offer = null;
-              Futures.start(() -> loop.run(() -> SnapshotDownload.discard(file)));
-            });
+        .whenComplete((done, failure) -> {
+          offer = null;
+          Futures.start(() -> loop.run(() -> SnapshotDownload.discard(file)));
+        });
   }
 
   /**
@@ -105,15 +104,14 @@ final class DataRepair {
     byte[] names = new WireWriter().text(self).text(follower).toBytes();
     AtomicReference<@Nullable GroupSnapshot> begun = new AtomicReference<>();
     AtomicReference<@Nullable LogPosition> proposed = new AtomicReference<>();
-    member.exclusively(
-        () -> {
-          begun.set(member.serving() == own ? keyspace.beginSnapshot() : null);
-          if (begun.get() != null) {
-            keyspace.forceSelect();
-            LogPosition position = own.mark(Kind.REPAIR, names, at -> offer = new Offer(at, null));
-            proposed.set(position);
-          }
-        });
+    member.exclusively(() -> {
+      begun.set(member.serving() == own ? keyspace.beginSnapshot() : null);
+      if (begun.get() != null) {
+        keyspace.forceSelect();
+        LogPosition position = own.mark(Kind.REPAIR, names, at -> offer = new Offer(at, null));
+        proposed.set(position);
+      }
+    });
     LogPosition position = proposed.get();
     GroupSnapshot snapshot = begun.get();
     if (snapshot == null || position == null) {
@@ -240,12 +238,11 @@ final class DataRepair {
                     ClusterRpc.Request.REPAIR_PIECE,
                     out -> out.value(position::write).number(file.size())))
         .thenCompose(downloaded -> keepOwnData())
-        .thenAccept(
-            kept ->
-                LOG.warn(
-                    "Loading the data of {}. The diverged data is kept in {}",
-                    leader.endpoint(),
-                    kept));
+        .thenAccept(kept ->
+            LOG.warn(
+                "Loading the data of {}. The diverged data is kept in {}",
+                leader.endpoint(),
+                kept));
   }
 
   private CompletableFuture<Path> keepOwnData() {

@@ -112,14 +112,13 @@ public final class Failover {
     NodeAddress leader = member.status().otherLeader();
     CompletableFuture<?> handover = asksFirst && leader != null ? ask(leader) : Futures.done();
     return loop.when(handover::isDone, TIMEOUT_MILLIS)
-        .thenCompose(
-            isDone -> {
-              if (!log.isLeader()) {
-                LOG.info("Forcing an election, as the operator has asked");
-                log.campaign();
-              }
-              return loop.when(log::isLeader, TIMEOUT_MILLIS);
-            })
+        .thenCompose(isDone -> {
+          if (!log.isLeader()) {
+            LOG.info("Forcing an election, as the operator has asked");
+            log.campaign();
+          }
+          return loop.when(log::isLeader, TIMEOUT_MILLIS);
+        })
         .thenCompose(isElected -> campaign(/* asksFirst= */ true, attempts - 1));
   }
 
@@ -139,12 +138,11 @@ public final class Failover {
     return election
         .get()
         .thenCompose(held -> member.whenServing())
-        .thenAccept(
-            serves -> {
-              if (!serves) {
-                throw CommandError.of("ERR This node has not been elected");
-              }
-            })
+        .thenAccept(serves -> {
+          if (!serves) {
+            throw CommandError.of("ERR This node has not been elected");
+          }
+        })
         .whenComplete((done, failure) -> takeovers.decrementAndGet());
   }
 

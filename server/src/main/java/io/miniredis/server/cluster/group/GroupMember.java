@@ -324,13 +324,12 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
    */
   void restartTimersAfter(Runnable leap) {
     var unused =
-        loop.exclusively(
-            () -> {
-              leap.run();
-              if (serving() != null) {
-                role.becomeMaster();
-              }
-            });
+        loop.exclusively(() -> {
+          leap.run();
+          if (serving() != null) {
+            role.becomeMaster();
+          }
+        });
   }
 
   /**
@@ -425,12 +424,11 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
 
   private CompletableFuture<Void> requireCommit(CompletableFuture<Boolean> barrier) {
     return fromLog(barrier)
-        .thenAccept(
-            isCommitted -> {
-              if (!isCommitted) {
-                throw DEPOSED;
-              }
-            });
+        .thenAccept(isCommitted -> {
+          if (!isCommitted) {
+            throw DEPOSED;
+          }
+        });
   }
 
   /**
@@ -497,11 +495,10 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
    */
   public CompletableFuture<Void> sync() {
     return maintain()
-        .thenCompose(
-            done -> {
-              Leadership own = serving();
-              return own == null ? Futures.done() : Futures.withoutResult(fromLog(own.commit()));
-            });
+        .thenCompose(done -> {
+          Leadership own = serving();
+          return own == null ? Futures.done() : Futures.withoutResult(fromLog(own.commit()));
+        });
   }
 
   // ---- events of the log
@@ -639,12 +636,11 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
    */
   public void reloadIfDirty() {
     if (mustReload() && !isLoading()) {
-      log.betweenEntries(
-          applied -> {
-            if (mustReload()) {
-              withinHeap(() -> reload(applied));
-            }
-          });
+      log.betweenEntries(applied -> {
+        if (mustReload()) {
+          withinHeap(() -> reload(applied));
+        }
+      });
     }
   }
 
@@ -678,11 +674,10 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
   CompletableFuture<Boolean> replaceKeys(SeekableByteChannel rdb, CommittedEntry entry)
       throws IOException {
     AtomicReference<ReplicatedData.@Nullable Image> captured = new AtomicReference<>();
-    withinHeap(
-        () -> {
-          data.replaceKeys(rdb);
-          shards.exclusively(() -> captured.set(data.capture()));
-        });
+    withinHeap(() -> {
+      data.replaceKeys(rdb);
+      shards.exclusively(() -> captured.set(data.capture()));
+    });
     ReplicatedData.Image image = captured.get();
     save(image, entry);
     return image == null ? CompletableFuture.completedFuture(false) : image.stored();
@@ -696,13 +691,12 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
 
   @Override
   public void restore(SeekableByteChannel snapshot) throws IOException {
-    withinHeap(
-        () -> {
-          shards.exclusively(this::stepDown);
-          load(() -> data.snapshot(snapshot));
-          clear(Alarm.INSUFFICIENT_MEMORY);
-          data.changeAndServe(() -> {});
-        });
+    withinHeap(() -> {
+      shards.exclusively(this::stepDown);
+      load(() -> data.snapshot(snapshot));
+      clear(Alarm.INSUFFICIENT_MEMORY);
+      data.changeAndServe(() -> {});
+    });
     applied();
   }
 
@@ -843,15 +837,14 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
 
   private void changeRole(GroupRole next) {
     endLeadership();
-    shards.exclusively(
-        () -> {
-          stepDown();
-          if (next instanceof Following following && following.leader() != null) {
-            listener.beforeFollowing();
-          }
-          become(next);
-          beginLeadership();
-        });
+    shards.exclusively(() -> {
+      stepDown();
+      if (next instanceof Following following && following.leader() != null) {
+        listener.beforeFollowing();
+      }
+      become(next);
+      beginLeadership();
+    });
     listener.changed();
   }
 
@@ -927,37 +920,32 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
     }
     Leadership own = requireServing();
     return stopServingAfterDrain(own)
-        .thenCompose(
-            stopped -> {
-              LOG.info("Handing over to {}", successor.endpoint());
-              return requireCommit(own.seal())
-                  .thenCompose(committed -> passLeadership(successor))
-                  .whenComplete(
-                      (done, failure) ->
-                          // End this leadership either way. If Raft still has this node as the
-                          // leader, a new leadership starts.
-                          own.fail());
-            });
+        .thenCompose(stopped -> {
+          LOG.info("Handing over to {}", successor.endpoint());
+          return requireCommit(own.seal())
+              .thenCompose(committed -> passLeadership(successor))
+              .whenComplete((done, failure) ->
+                  // End this leadership either way. If Raft still has this node as the
+                  // leader, a new leadership starts.
+                  own.fail());
+        });
   }
 
   private CompletableFuture<Void> stopServingAfterDrain(Leadership own) {
     return loop.exclusively(drain::begin)
         .thenCompose(begun -> drain.drained())
-        .thenCompose(
-            drained ->
-                loop.exclusively(
-                    () -> {
-                      if (serving() != own) {
-                        throw NOT_LEADER;
-                      }
-                      become(new HandingOver(own));
-                      role.becomeReplica();
-                    }))
-        .whenComplete(
-            (done, failure) -> {
-              drain.end();
-              listener.changed();
-            });
+        .thenCompose(drained ->
+            loop.exclusively(() -> {
+              if (serving() != own) {
+                throw NOT_LEADER;
+              }
+              become(new HandingOver(own));
+              role.becomeReplica();
+            }))
+        .whenComplete((done, failure) -> {
+          drain.end();
+          listener.changed();
+        });
   }
 
   /** Commits changes for which no reply is waiting, such as expired keys. */

@@ -119,13 +119,12 @@ final class MemberDigests {
       return CompletableFuture.completedFuture(DigestReport.of(State.BUSY));
     }
     return loop.inBackground(() -> compute(snapshot))
-        .exceptionally(
-            failure -> {
-              // Close the snapshot here too, because a shutdown may keep compute() from ever
-              // running.
-              snapshot.close();
-              return DigestReport.of(State.UNFIT);
-            });
+        .exceptionally(failure -> {
+          // Close the snapshot here too, because a shutdown may keep compute() from ever
+          // running.
+          snapshot.close();
+          return DigestReport.of(State.UNFIT);
+        });
   }
 
   private static DigestReport compute(DigestSnapshot snapshot) {

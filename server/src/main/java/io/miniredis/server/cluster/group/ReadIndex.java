@@ -178,16 +178,15 @@ public final class ReadIndex {
       long sent = clock.now();
       var unused =
           rpc.send(round.leader, ClusterRpc.Request.READ_INDEX, out -> {})
-              .whenComplete(
-                  (in, failure) -> {
-                    if (failure == null) {
-                      long offset = in.number();
-                      clock.copy(in, sent);
-                      answered(new Answer(round, offset));
-                    } else {
-                      failed(round);
-                    }
-                  });
+              .whenComplete((in, failure) -> {
+                if (failure == null) {
+                  long offset = in.number();
+                  clock.copy(in, sent);
+                  answered(new Answer(round, offset));
+                } else {
+                  failed(round);
+                }
+              });
     }
   }
 

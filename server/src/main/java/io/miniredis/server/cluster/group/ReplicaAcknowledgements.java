@@ -74,13 +74,10 @@ public final class ReplicaAcknowledgements implements ExternalEvent {
       leadership.await(
           Runnable::run,
           committed ->
-              loop.execute(
-                  () ->
-                      Futures.start(
-                          () ->
-                              count(leadership, member.offset())
-                                  .thenCompose(
-                                      done -> cancelled ? Futures.done() : loop.run(enough)))));
+              loop.execute(() ->
+                  Futures.start(() ->
+                      count(leadership, member.offset())
+                          .thenCompose(done -> cancelled ? Futures.done() : loop.run(enough)))));
     }
     return () -> cancelled = true;
   }
@@ -91,22 +88,18 @@ public final class ReplicaAcknowledgements implements ExternalEvent {
    */
   private CompletableFuture<Boolean> count(Leadership leadership, long offset) {
     BooleanSupplier isSettled = () -> count() >= wanted || leadership.hasEnded() || cancelled;
-    return Futures.repeat(
-        () -> {
-          connectedReplicas.get().forEach(replica -> ask(replica, offset));
-          return loop.when(isSettled, RETRY_MILLIS).thenApply(settled -> !settled);
-        });
+    return Futures.repeat(() -> {
+      connectedReplicas.get().forEach(replica -> ask(replica, offset));
+      return loop.when(isSettled, RETRY_MILLIS).thenApply(settled -> !settled);
+    });
   }
 
   private void ask(NodeAddress replica, long offset) {
     if (asked.add(replica)) {
       var unused =
           rpc.call(replica, ClusterRpc.Request.OFFSET, out -> out.number(offset))
-              .handle(
-                  (in, failure) ->
-                      failure == null && in.flag()
-                          ? confirmed.add(replica)
-                          : asked.remove(replica));
+              .handle((in, failure) ->
+                  failure == null && in.flag() ? confirmed.add(replica) : asked.remove(replica));
     }
   }
 }

@@ -250,11 +250,10 @@ public final class ReplicatedData implements CommittedEntry.History {
 
   /** Drops all data, and runs {@code source}, which passes a snapshot or entries to this object. */
   void reload(Shards.Work<IOException> source) throws IOException {
-    keyspace.reload(
-        () -> {
-          keyspace.exclusively(this::clear);
-          source.run();
-        });
+    keyspace.reload(() -> {
+      keyspace.exclusively(this::clear);
+      source.run();
+    });
   }
 
   /**
@@ -270,11 +269,10 @@ public final class ReplicatedData implements CommittedEntry.History {
    * group.
    */
   void dropKeys() throws IOException {
-    keyspace.reload(
-        () -> {
-          dropImported();
-          dropUnfinished();
-        });
+    keyspace.reload(() -> {
+      dropImported();
+      dropUnfinished();
+    });
   }
 
   private void clear() throws IOException {

@@ -274,13 +274,12 @@ public final class ReplicatedKeyspace {
   private void replace(DataReplacer.Source source, Shards.Work<IOException> load)
       throws IOException {
     DataReplacer replacer = persistence.replacer();
-    exclusively(
-        () -> {
-          replacer.begin(source);
-          // Clearing the data checks the watched keys, and records a deletion for each that has
-          // expired. Those deletions must not be replicated.
-          engine.changeLog().unit().clear();
-        });
+    exclusively(() -> {
+      replacer.begin(source);
+      // Clearing the data checks the watched keys, and records a deletion for each that has
+      // expired. Those deletions must not be replicated.
+      engine.changeLog().unit().clear();
+    });
     load.run();
     // If the load has thrown, this is not reached and the server stays in the loading state,
     // because partial data must not be served.

@@ -40,15 +40,13 @@ final class SnapshotDownload {
    */
   static CompletableFuture<Boolean> into(
       SpillBuffer file, ControlLoop loop, Supplier<CompletableFuture<WireReader>> request) {
-    return Futures.repeat(
-        () ->
-            request
-                .get()
-                .thenCompose(
-                    in ->
-                        in.flag()
-                            ? loop.compute(() -> append(in.bytes(), file))
-                            : loop.delay(RETRY_MILLIS)));
+    return Futures.repeat(() ->
+        request
+            .get()
+            .thenCompose(in ->
+                in.flag()
+                    ? loop.compute(() -> append(in.bytes(), file))
+                    : loop.delay(RETRY_MILLIS)));
   }
 
   static void discard(SpillBuffer file) {

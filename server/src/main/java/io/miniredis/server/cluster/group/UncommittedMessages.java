@@ -178,12 +178,11 @@ public final class UncommittedMessages implements MessageGate {
     CompletableFuture<?> delivered =
         Futures.all(List.copyOf(outcomes.values()))
             .runAfterBothAsync(previous, () -> deliver(batch, outcomes), thread)
-            .exceptionally(
-                failure -> {
-                  LOG.error("Committed messages were not delivered", failure);
-                  batch.forEach(message -> message.posted.complete(false));
-                  return null;
-                });
+            .exceptionally(failure -> {
+              LOG.error("Committed messages were not delivered", failure);
+              batch.forEach(message -> message.posted.complete(false));
+              return null;
+            });
     inFlight.add(delivered);
     return inFlight.size() < MAX_BATCHES_IN_FLIGHT ? Futures.done() : inFlight.getFirst();
   }

@@ -71,16 +71,15 @@ record Verdict(
       return new Verdict(Outcome.INCOMPLETE, absent, confirmed, List.of(), wasDisputed);
     }
     StringBuilder details = new StringBuilder("the leader " + leader.endpoint() + " has " + own);
-    digests.forEach(
-        (node, digest) -> {
-          if (!node.equals(leader)) {
-            details.append("; ").append(node.endpoint()).append(" has ").append(digest);
-          }
-          if (!digest.equals(own)) {
-            details.append(" (differs in ").append(String.join(", ", own.differences(digest)));
-            details.append(')');
-          }
-        });
+    digests.forEach((node, digest) -> {
+      if (!node.equals(leader)) {
+        details.append("; ").append(node.endpoint()).append(" has ").append(digest);
+      }
+      if (!digest.equals(own)) {
+        details.append(" (differs in ").append(String.join(", ", own.differences(digest)));
+        details.append(')');
+      }
+    });
     details.append(absent.isEmpty() ? "" : "; " + absent);
     List<NodeAddress> diverged = List.of();
     if (isLeaderChosen) {

@@ -165,11 +165,10 @@ record GroupDisks(int size, Member own, List<Member> others, long wanted) {
     return (freesDeleted && countFull() > 0)
         || own.room.needsCompaction(last.logged)
         || others.stream()
-            .anyMatch(
-                other ->
-                    storesEntries(other)
-                        ? other.room.needsCompaction(last.logged)
-                        : catchesUpBySnapshot(other, last));
+            .anyMatch(other ->
+                storesEntries(other)
+                    ? other.room.needsCompaction(last.logged)
+                    : catchesUpBySnapshot(other, last));
   }
 
   /**

@@ -85,11 +85,10 @@ final class LocalGroup {
 
   /** Deletes the group's log entries and snapshot. Call it after all members have stopped. */
   void close() {
-    reconfigure(
-        () -> {
-          close(entries);
-          close(snapshot);
-        });
+    reconfigure(() -> {
+      close(entries);
+      close(snapshot);
+    });
   }
 
   private static void close(Closeable part) {
@@ -258,14 +257,13 @@ final class LocalGroup {
 
     @Override
     public void propose(long inTerm, byte[] entry, Runnable failed) {
-      thread.execute(
-          () -> {
-            if (leads(inTerm)) {
-              commit(entry);
-            } else {
-              failed.run();
-            }
-          });
+      thread.execute(() -> {
+        if (leads(inTerm)) {
+          commit(entry);
+        } else {
+          failed.run();
+        }
+      });
     }
 
     @Override

@@ -140,18 +140,16 @@ public final class ClusterMembership {
     return member
         .whenElected()
         .thenCompose(elected -> askToDescribe(address))
-        .thenCompose(
-            answer ->
-                features
-                    // Check the version first, because an incompatible node's answer may be
-                    // unreadable.
-                    .requireCompatible(address)
-                    .thenApply(compatible -> Description.read(answer)))
-        .thenCompose(
-            other -> {
-              GroupInfo wanted = wantedGroup(other);
-              return wanted == null ? connect(other) : add(other, wanted, address);
-            });
+        .thenCompose(answer ->
+            features
+                // Check the version first, because an incompatible node's answer may be
+                // unreadable.
+                .requireCompatible(address)
+                .thenApply(compatible -> Description.read(answer)))
+        .thenCompose(other -> {
+          GroupInfo wanted = wantedGroup(other);
+          return wanted == null ? connect(other) : add(other, wanted, address);
+        });
   }
 
   private CompletableFuture<Void> connect(Description other) {
@@ -410,14 +408,13 @@ public final class ClusterMembership {
                 .map(node -> Futures.succeeds(() -> heartbeats.exchange(node), silent -> {}))
                 .toList());
     return loop.when(asked::isDone, ADMISSION_MILLIS)
-        .thenRun(
-            () -> {
-              exclusion.update();
-              if (!member.alarms().isActive(Alarm.REMOVED)) {
-                throw CommandError.of(
-                    "ERR CLUSTER RESET is only for a node that is already removed. Send CLUSTER FORGET to"
-                        + " another node first");
-              }
-            });
+        .thenRun(() -> {
+          exclusion.update();
+          if (!member.alarms().isActive(Alarm.REMOVED)) {
+            throw CommandError.of(
+                "ERR CLUSTER RESET is only for a node that is already removed. Send CLUSTER FORGET to"
+                    + " another node first");
+          }
+        });
   }
 }

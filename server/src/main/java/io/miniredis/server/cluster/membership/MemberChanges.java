@@ -102,10 +102,8 @@ public final class MemberChanges {
   CompletableFuture<Void> request(GroupInfo group, NodeAddress node, boolean adds) {
     Command command = new Command(group, new Change(node, adds));
     return Futures.repeat(command::tryOnce)
-        .thenCompose(
-            done ->
-                Futures.withoutResult(
-                    loop.when(() -> isKnown(group, command.change), SPREAD_MILLIS)));
+        .thenCompose(done ->
+            Futures.withoutResult(loop.when(() -> isKnown(group, command.change), SPREAD_MILLIS)));
   }
 
   private final class Command {
@@ -143,10 +141,9 @@ public final class MemberChanges {
         }
       } else if (now - leaderSeenMillis > ELECTION_MILLIS) {
         return list.of(group.members())
-            .thenApply(
-                rows -> {
-                  throw noLeader(rows);
-                });
+            .thenApply(rows -> {
+              throw noLeader(rows);
+            });
       }
       return loop.delay(RETRY_MILLIS);
     }
@@ -252,13 +249,12 @@ public final class MemberChanges {
    */
   private CompletableFuture<Progress> unlessDeposed(CommandError error) {
     return loop.when(() -> member.serving() == null, RETRY_MILLIS)
-        .thenApply(
-            isDeposed -> {
-              if (!isDeposed) {
-                throw error;
-              }
-              return Progress.NOT_LEADER;
-            });
+        .thenApply(isDeposed -> {
+          if (!isDeposed) {
+            throw error;
+          }
+          return Progress.NOT_LEADER;
+        });
   }
 
   /**
@@ -274,21 +270,20 @@ public final class MemberChanges {
 
   private CompletableFuture<Progress> remove(NodeAddress node, List<NodeAddress> members) {
     return whenRemovable(node, members, loop.millis() + CATCH_UP_MILLIS)
-        .thenCompose(
-            rows -> {
-              if (node.equals(view.self())) {
-                return member
-                    .handOver(successor(rows).orElseThrow().address())
-                    .thenApply(done -> Progress.NOT_LEADER);
-              }
-              // Announce the removal before it takes effect, so that the node knows that it was
-              // removed, and does not think that it has yet to be added.
-              heartbeats.announce(ClusterMetadata.ofForgotten(Set.of(node.id())));
-              return member
-                  .changeMembers(
-                      rows.stream().map(Row::address).filter(it -> !it.equals(node)).toList())
-                  .thenApply(done -> Progress.DONE);
-            });
+        .thenCompose(rows -> {
+          if (node.equals(view.self())) {
+            return member
+                .handOver(successor(rows).orElseThrow().address())
+                .thenApply(done -> Progress.NOT_LEADER);
+          }
+          // Announce the removal before it takes effect, so that the node knows that it was
+          // removed, and does not think that it has yet to be added.
+          heartbeats.announce(ClusterMetadata.ofForgotten(Set.of(node.id())));
+          return member
+              .changeMembers(
+                  rows.stream().map(Row::address).filter(it -> !it.equals(node)).toList())
+              .thenApply(done -> Progress.DONE);
+        });
   }
 
   /**
@@ -299,20 +294,19 @@ public final class MemberChanges {
   private CompletableFuture<List<Row>> whenRemovable(
       NodeAddress node, List<NodeAddress> members, long deadline) {
     return list.of(members)
-        .thenCompose(
-            rows -> {
-              String refusal = refusalToRemove(node, rows);
-              if (refusal == null) {
-                return CompletableFuture.completedFuture(rows);
-              }
-              if (rows.stream().noneMatch(Row::maySoonBeCurrent)
-                  || member.serving() == null
-                  || loop.millis() - deadline > 0) {
-                throw CommandError.of(refusal);
-              }
-              return loop.delay(RETRY_MILLIS)
-                  .thenCompose(later -> whenRemovable(node, members, deadline));
-            });
+        .thenCompose(rows -> {
+          String refusal = refusalToRemove(node, rows);
+          if (refusal == null) {
+            return CompletableFuture.completedFuture(rows);
+          }
+          if (rows.stream().noneMatch(Row::maySoonBeCurrent)
+              || member.serving() == null
+              || loop.millis() - deadline > 0) {
+            throw CommandError.of(refusal);
+          }
+          return loop.delay(RETRY_MILLIS)
+              .thenCompose(later -> whenRemovable(node, members, deadline));
+        });
   }
 
   private @Nullable String refusalToRemove(NodeAddress node, List<Row> rows) {

@@ -159,15 +159,14 @@ public final class MemberList {
       nodes.add(view.self());
     }
     return ask(nodes)
-        .thenApply(
-            statuses -> {
-              List<Row> rows = new ArrayList<>();
-              groups.forEach(group -> rows.addAll(rows(group.id(), group.members(), statuses)));
-              if (!isListed) {
-                rows.addAll(rows("", List.of(view.self()), statuses));
-              }
-              return rows;
-            });
+        .thenApply(statuses -> {
+          List<Row> rows = new ArrayList<>();
+          groups.forEach(group -> rows.addAll(rows(group.id(), group.members(), statuses)));
+          if (!isListed) {
+            rows.addAll(rows("", List.of(view.self()), statuses));
+          }
+          return rows;
+        });
   }
 
   /**
@@ -188,24 +187,23 @@ public final class MemberList {
             .max(Comparator.naturalOrder())
             .orElse(null);
     List<Row> rows = new ArrayList<>();
-    statuses.forEach(
-        (node, status) -> {
-          if (nodes.contains(node)) {
-            Long lag =
-                committed == null || status.offset == null
-                    ? null
-                    : Long.valueOf(Math.max(0, committed - status.offset));
-            rows.add(
-                new Row(
-                    node,
-                    groupId,
-                    status.role,
-                    status.state,
-                    lag,
-                    status.release,
-                    status.silentMillis));
-          }
-        });
+    statuses.forEach((node, status) -> {
+      if (nodes.contains(node)) {
+        Long lag =
+            committed == null || status.offset == null
+                ? null
+                : Long.valueOf(Math.max(0, committed - status.offset));
+        rows.add(
+            new Row(
+                node,
+                groupId,
+                status.role,
+                status.state,
+                lag,
+                status.release,
+                status.silentMillis));
+      }
+    });
     rows.sort(
         Comparator.comparing((Row row) -> row.address.host())
             .thenComparingInt(row -> row.address.port()));
@@ -222,13 +220,12 @@ public final class MemberList {
 
   private Map<NodeAddress, Status> statuses(Map<NodeAddress, Question> questions) {
     Map<NodeAddress, Status> statuses = new HashMap<>();
-    questions.forEach(
-        (node, question) ->
-            statuses.put(
-                node,
-                question.isAnswered()
-                    ? question.status.join()
-                    : lastKnown(node, question.runs.getNow(false) ? UNKNOWN : DOWN)));
+    questions.forEach((node, question) ->
+        statuses.put(
+            node,
+            question.isAnswered()
+                ? question.status.join()
+                : lastKnown(node, question.runs.getNow(false) ? UNKNOWN : DOWN)));
     return statuses;
   }
 

@@ -385,14 +385,13 @@ final class LeaderRelay extends ChannelInboundHandlerAdapter {
     }
 
     void begin() {
-      locate(
-          address -> {
-            if (address != null && isWanted()) {
-              connect(address, ports.take());
-            } else {
-              retry();
-            }
-          });
+      locate(address -> {
+        if (address != null && isWanted()) {
+          connect(address, ports.take());
+        } else {
+          retry();
+        }
+      });
     }
 
     /**
@@ -403,15 +402,13 @@ final class LeaderRelay extends ChannelInboundHandlerAdapter {
       var unused =
           watch
               .locate(leader)
-              .whenComplete(
-                  (address, error) ->
-                      execute(
-                          () -> {
-                            if (error != null) {
-                              recordFailure(error);
-                            }
-                            next.accept(address);
-                          }));
+              .whenComplete((address, error) ->
+                  execute(() -> {
+                    if (error != null) {
+                      recordFailure(error);
+                    }
+                    next.accept(address);
+                  }));
     }
 
     private void recordFailure(Throwable error) {
@@ -434,14 +431,13 @@ final class LeaderRelay extends ChannelInboundHandlerAdapter {
               .option(ChannelOption.SO_REUSEADDR, true)
               .handler(this)
               .connect(address, source(address, sourcePort));
-      connecting.addListener(
-          done -> {
-            if (done.isSuccess()) {
-              connected((SocketChannel) connecting.channel(), address);
-            } else { // if no socket could be opened, Netty calls this on another thread
-              execute(() -> connectFailed(address, sourcePort, done.cause()));
-            }
-          });
+      connecting.addListener(done -> {
+        if (done.isSuccess()) {
+          connected((SocketChannel) connecting.channel(), address);
+        } else { // if no socket could be opened, Netty calls this on another thread
+          execute(() -> connectFailed(address, sourcePort, done.cause()));
+        }
+      });
     }
 
     private void connected(SocketChannel channel, InetSocketAddress address) {

@@ -183,16 +183,14 @@ public final class ClusterPubSub {
      */
     private CompletableFuture<Boolean> offer(List<byte[]> batch) {
       return rpc.send(receiver, ClusterRpc.Request.PUBLISH, out -> out.list(batch, out::bytes))
-          .handle(
-              (in, failure) -> {
-                dropped.add(failure == null ? 0 : batch.size());
-                return failure != null || in.flag();
-              })
-          .thenCompose(
-              isDone ->
-                  isDone
-                      ? CompletableFuture.completedFuture(false)
-                      : loop.delay(RETRY_MILLIS).thenApplyAsync(later -> true, thread));
+          .handle((in, failure) -> {
+            dropped.add(failure == null ? 0 : batch.size());
+            return failure != null || in.flag();
+          })
+          .thenCompose(isDone ->
+              isDone
+                  ? CompletableFuture.completedFuture(false)
+                  : loop.delay(RETRY_MILLIS).thenApplyAsync(later -> true, thread));
     }
   }
 }

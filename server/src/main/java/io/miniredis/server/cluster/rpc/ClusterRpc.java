@@ -155,11 +155,10 @@ public final class ClusterRpc {
     handleOnDataPath(
         request,
         (in, out) ->
-            loop.inBackground(
-                () -> {
-                  body.accept(in, out);
-                  return out;
-                }));
+            loop.inBackground(() -> {
+              body.accept(in, out);
+              return out;
+            }));
   }
 
   /**

@@ -45,11 +45,10 @@ public final class LongRequests {
       HeapLease own = new HeapLease(memory);
       lease = own;
       response =
-          work.thenApply(
-              bytes -> {
-                own.add(bytes.length);
-                return bytes;
-              });
+          work.thenApply(bytes -> {
+            own.add(bytes.length);
+            return bytes;
+          });
     }
 
     /** Releases the memory reserved for the response, now or when it is complete. */
@@ -126,31 +125,29 @@ public final class LongRequests {
       CompletableFuture<byte[]> response) {
     var unused =
         piece
-            .thenAccept(
-                in -> {
-                  byte[] bytes = in.bytes();
-                  reserve(bytes.length, received.size() > 0, lease);
-                  received.writeBytes(bytes);
-                  if (in.flag()) {
-                    response.complete(received.toByteArray());
-                  } else {
-                    receive(
-                        rpc.send(
-                            node,
-                            ClusterRpc.Request.LONG_NEXT,
-                            out -> out.number(id).number(received.size())),
+            .thenAccept(in -> {
+              byte[] bytes = in.bytes();
+              reserve(bytes.length, received.size() > 0, lease);
+              received.writeBytes(bytes);
+              if (in.flag()) {
+                response.complete(received.toByteArray());
+              } else {
+                receive(
+                    rpc.send(
                         node,
-                        id,
-                        received,
-                        lease,
-                        response);
-                  }
-                })
-            .exceptionally(
-                failure -> {
-                  response.completeExceptionally(failure);
-                  return null;
-                });
+                        ClusterRpc.Request.LONG_NEXT,
+                        out -> out.number(id).number(received.size())),
+                    node,
+                    id,
+                    received,
+                    lease,
+                    response);
+              }
+            })
+            .exceptionally(failure -> {
+              response.completeExceptionally(failure);
+              return null;
+            });
   }
 
   /**
@@ -187,25 +184,23 @@ public final class LongRequests {
     job.askedNanos = loop.nanos();
     CompletableFuture<Boolean> hasEnded = job.response.handle((bytes, failure) -> true);
     Scheduler.Timer timeout = loop.after(POLL_MILLIS, () -> hasEnded.complete(false));
-    return hasEnded.thenAccept(
-        ended -> {
-          timeout.cancel();
-          if (ended) {
-            writePiece(id, job, offset, out);
-          } else {
-            out.bytes(new byte[0]).flag(false);
-          }
-        });
+    return hasEnded.thenAccept(ended -> {
+      timeout.cancel();
+      if (ended) {
+        writePiece(id, job, offset, out);
+      } else {
+        out.bytes(new byte[0]).flag(false);
+      }
+    });
   }
 
   private void writePiece(long id, Job job, int offset, WireWriter out) {
     jobs.remove(id);
     byte[] response =
         job.response
-            .exceptionally(
-                failure -> {
-                  throw Futures.asCommandError(failure);
-                })
+            .exceptionally(failure -> {
+              throw Futures.asCommandError(failure);
+            })
             .join();
     int end = Math.min(response.length - offset, PIECE_BYTES) + offset;
     if (end < response.length) {
@@ -218,11 +213,10 @@ public final class LongRequests {
 
   /** Discards the responses whose senders have stopped polling. */
   public void tick() {
-    jobs.forEach(
-        (id, job) -> {
-          if (loop.nanos() - job.askedNanos > ABANDONED_NANOS && jobs.remove(id, job)) {
-            job.forget();
-          }
-        });
+    jobs.forEach((id, job) -> {
+      if (loop.nanos() - job.askedNanos > ABANDONED_NANOS && jobs.remove(id, job)) {
+        job.forget();
+      }
+    });
   }
 }

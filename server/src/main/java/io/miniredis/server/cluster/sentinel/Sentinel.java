@@ -294,14 +294,12 @@ public final class Sentinel {
         handover.handle(
             (in, failure) -> failure == null || Futures.causeOf(failure) instanceof CommandError);
     Futures.afterEnd(answered, loop::wake);
-    return loop.submit(
-        () ->
-            loop.when(answered::isDone, Failover.TIMEOUT_MILLIS)
-                .thenCompose(
-                    isDone ->
-                        answered.getNow(false)
-                            ? Futures.withoutResult(handover)
-                            : replace(leader.address, proof)));
+    return loop.submit(() ->
+        loop.when(answered::isDone, Failover.TIMEOUT_MILLIS)
+            .thenCompose(isDone ->
+                answered.getNow(false)
+                    ? Futures.withoutResult(handover)
+                    : replace(leader.address, proof)));
   }
 
   private CompletableFuture<Void> replace(NodeAddress leader, Consumer<WireWriter> proof) {

@@ -188,10 +188,9 @@ final class SentinelReplies {
 
   private void write(Map<String, Object> fields) {
     out.map(fields.size());
-    fields.forEach(
-        (name, value) -> {
-          out.bulk(name);
-          out.bulk(value.toString());
-        });
+    fields.forEach((name, value) -> {
+      out.bulk(name);
+      out.bulk(value.toString());
+    });
   }
 }

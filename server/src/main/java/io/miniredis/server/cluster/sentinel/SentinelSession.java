@@ -133,18 +133,17 @@ public final class SentinelSession {
    * that was waiting for the election. Any thread may call it.
    */
   void stateChanged() {
-    connection.execute(
-        () -> {
-          subscriptions.publishChanges();
-          if (waitsForElection) {
-            waitsForElection = false;
-            run();
-          }
-          // A node that is cut off from the leader may not learn of the next failover. Disconnect
-          // the client, so that it subscribes to +switch-master on another node.
-          closing |= sentinel.isDown();
-          runInput();
-        });
+    connection.execute(() -> {
+      subscriptions.publishChanges();
+      if (waitsForElection) {
+        waitsForElection = false;
+        run();
+      }
+      // A node that is cut off from the leader may not learn of the next failover. Disconnect
+      // the client, so that it subscribes to +switch-master on another node.
+      closing |= sentinel.isDown();
+      runInput();
+    });
   }
 
   private void runInput() {

@@ -132,16 +132,15 @@ final class SentinelSubscriptions {
     String ofMaster = name + " " + words(master);
     List<Event> state = new ArrayList<>();
     now.replicas()
-        .forEach(
-            (replica, isUp) -> {
-              String text = "slave " + replica.endpoint() + " " + words(replica) + " @ " + ofMaster;
-              if (!isUp) {
-                downReplicas.add(replica.endpoint());
-              } else if (downReplicas.remove(replica.endpoint())) {
-                deliver("-sdown", text);
-              }
-              state.add(new Event(isUp ? "+slave" : "+sdown", text));
-            });
+        .forEach((replica, isUp) -> {
+          String text = "slave " + replica.endpoint() + " " + words(replica) + " @ " + ofMaster;
+          if (!isUp) {
+            downReplicas.add(replica.endpoint());
+          } else if (downReplicas.remove(replica.endpoint())) {
+            deliver("-sdown", text);
+          }
+          state.add(new Event(isUp ? "+slave" : "+sdown", text));
+        });
     downReplicas.remove(master.endpoint());
     if (!now.hasReplicas()) {
       state.add(new Event("+elected-leader", "master " + ofMaster));

@@ -122,12 +122,11 @@ public final class MigrationTask {
    * CommandError}.
    */
   public CompletableFuture<Void> completion() {
-    return end.thenAccept(
-        result -> {
-          if (result != State.COMPLETED) {
-            throw CommandError.of("ERR " + lastError);
-          }
-        });
+    return end.thenAccept(result -> {
+      if (result != State.COMPLETED) {
+        throw CommandError.of("ERR " + lastError);
+      }
+    });
   }
 
   /**

@@ -78,27 +78,25 @@ public final class ShardRemoval {
       throw refusal(shard, "this node belongs to it. Send the command to another shard");
     }
     return sharedSlots(shard)
-        .thenCompose(
-            shared -> {
-              if (hasFailed(shard)) {
-                throw refusal(
-                    shard,
-                    "all its nodes have failed, and it may hold keys. Start them. If they are lost for good, "
-                        + howToAbandon(shard, shared));
-              } else if (!shared.isEmpty()) {
-                throw refusal(
-                    shard, "the slots " + shared + " are open between it and another shard." + FIX);
-              }
-              return askToRetire(shard);
-            })
-        .thenAccept(
-            in -> {
-              if (!in.flag()) {
-                throw refusal(shard, in.text());
-              }
-              LOG.info("Forgetting the shard of {}", shard.members());
-              heartbeats.announce(ClusterMetadata.read(in));
-            });
+        .thenCompose(shared -> {
+          if (hasFailed(shard)) {
+            throw refusal(
+                shard,
+                "all its nodes have failed, and it may hold keys. Start them. If they are lost for good, "
+                    + howToAbandon(shard, shared));
+          } else if (!shared.isEmpty()) {
+            throw refusal(
+                shard, "the slots " + shared + " are open between it and another shard." + FIX);
+          }
+          return askToRetire(shard);
+        })
+        .thenAccept(in -> {
+          if (!in.flag()) {
+            throw refusal(shard, in.text());
+          }
+          LOG.info("Forgetting the shard of {}", shard.members());
+          heartbeats.announce(ClusterMetadata.read(in));
+        });
   }
 
   private CompletableFuture<WireReader> askToRetire(GroupInfo shard) {
@@ -121,24 +119,23 @@ public final class ShardRemoval {
    */
   public CompletableFuture<Void> abandon(GroupInfo shard, SlotSet givenUp) {
     return sharedSlots(shard)
-        .thenAccept(
-            shared -> {
-              if (!hasFailed(shard)) {
-                throw CommandError.of(
-                    "ERR Not all nodes of that shard have failed. Empty it with mini-redis drain, and use CLUSTER FORGET");
-              } else if (member.leader() == null) {
-                throw CommandError.of(
-                    "CLUSTERDOWN This node has no leader, so it may be the one that is cut off. Send CLUSTER ABANDON to a node of a working shard");
-              } else if (!givenUp.equals(shard.slots().plus(shared))) {
-                throw CommandError.of(
-                    "ERR The slots must name what is lost: " + howToAbandon(shard, shared));
-              }
-              LOG.warn(
-                  "Abandoning the shard of {}, with its keys of the slots [{}]",
-                  shard.members(),
-                  givenUp);
-              heartbeats.announce(removalOf(shard));
-            });
+        .thenAccept(shared -> {
+          if (!hasFailed(shard)) {
+            throw CommandError.of(
+                "ERR Not all nodes of that shard have failed. Empty it with mini-redis drain, and use CLUSTER FORGET");
+          } else if (member.leader() == null) {
+            throw CommandError.of(
+                "CLUSTERDOWN This node has no leader, so it may be the one that is cut off. Send CLUSTER ABANDON to a node of a working shard");
+          } else if (!givenUp.equals(shard.slots().plus(shared))) {
+            throw CommandError.of(
+                "ERR The slots must name what is lost: " + howToAbandon(shard, shared));
+          }
+          LOG.warn(
+              "Abandoning the shard of {}, with its keys of the slots [{}]",
+              shard.members(),
+              givenUp);
+          heartbeats.announce(removalOf(shard));
+        });
   }
 
   private static String howToAbandon(GroupInfo shard, SlotSet shared) {
@@ -162,10 +159,9 @@ public final class ShardRemoval {
     return Futures.all(
             view.topology().groups().stream()
                 .filter(other -> !other.id().equals(shard.id()))
-                .map(
-                    other ->
-                        Futures.recover(
-                            () -> sharedSlots(shard, other.leader()), silent -> SlotSet.EMPTY))
+                .map(other ->
+                    Futures.recover(
+                        () -> sharedSlots(shard, other.leader()), silent -> SlotSet.EMPTY))
                 .toList())
         .thenApply(all -> all.stream().reduce(SlotSet.EMPTY, SlotSet::plus));
   }

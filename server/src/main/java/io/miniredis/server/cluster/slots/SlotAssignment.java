@@ -117,22 +117,21 @@ public final class SlotAssignment {
     if (!editor.awaitsInitialShare() || !layout.otherShards().stream().allMatch(this::isKnown)) {
       return Futures.done();
     }
-    return change(
-        state -> {
-          SlotSet busy = layout.slots().intersection(view.topology().assigned());
-          if (editor.awaitsInitialShare()) {
-            state.addSlots(layout.slots().minus(busy), layout.epoch());
-            // Delete any keys of the other shards' slots that this shard has loaded from its RDB or
-            // AOF file.
-            state.garbage = state.garbage.plus(busy);
-            if (!busy.isEmpty()) {
-              LOG.warn(
-                  "cluster-nodes assigns the slots {} to this shard, but another"
-                      + " shard already owns them. Use CLUSTER MIGRATION IMPORT to move them",
-                  busy);
-            }
-          }
-        });
+    return change(state -> {
+      SlotSet busy = layout.slots().intersection(view.topology().assigned());
+      if (editor.awaitsInitialShare()) {
+        state.addSlots(layout.slots().minus(busy), layout.epoch());
+        // Delete any keys of the other shards' slots that this shard has loaded from its RDB or
+        // AOF file.
+        state.garbage = state.garbage.plus(busy);
+        if (!busy.isEmpty()) {
+          LOG.warn(
+              "cluster-nodes assigns the slots {} to this shard, but another"
+                  + " shard already owns them. Use CLUSTER MIGRATION IMPORT to move them",
+              busy);
+        }
+      }
+    });
   }
 
   private boolean isKnown(List<NodeAddress> members) {
@@ -141,14 +140,13 @@ public final class SlotAssignment {
 
   /** Unassigns slots from this shard, without deleting their keys. */
   public CompletableFuture<Void> remove(SlotSet slots) {
-    return change(
-        state -> {
-          refuse(slots.minus(view.topology().assigned()), "ERR Slot %s is already unassigned");
-          if (!isReleasing(slots)) {
-            refuse(slots.minus(state.group.slots()), "ERR I'm not the owner of hash slot %s");
-          }
-          state.removeSlots(slots);
-        });
+    return change(state -> {
+      refuse(slots.minus(view.topology().assigned()), "ERR Slot %s is already unassigned");
+      if (!isReleasing(slots)) {
+        refuse(slots.minus(state.group.slots()), "ERR I'm not the owner of hash slot %s");
+      }
+      state.removeSlots(slots);
+    });
   }
 
   /**
@@ -163,25 +161,23 @@ public final class SlotAssignment {
   }
 
   public CompletableFuture<Void> removeAll() {
-    return change(
-        state -> {
-          if (!keyspace.isEmpty()) {
-            throw CommandError.of("ERR DB must be empty to perform CLUSTER FLUSHSLOTS.");
-          }
-          state.removeSlots(SlotSet.ALL);
-        });
+    return change(state -> {
+      if (!keyspace.isEmpty()) {
+        throw CommandError.of("ERR DB must be empty to perform CLUSTER FLUSHSLOTS.");
+      }
+      state.removeSlots(SlotSet.ALL);
+    });
   }
 
   /** Deletes the keys of slots that this group does not serve. */
   public CompletableFuture<Void> trim(SlotSet slots) {
-    return change(
-        state -> {
-          refuse(slots.intersection(state.group.slots()), "ERR the slot %s is served by this node");
-          if (state.isAnyOpen(slots)) {
-            throw CommandError.of("ERR a slot is being imported");
-          }
-          state.garbage = state.garbage.plus(slots);
-        });
+    return change(state -> {
+      refuse(slots.intersection(state.group.slots()), "ERR the slot %s is served by this node");
+      if (state.isAnyOpen(slots)) {
+        throw CommandError.of("ERR a slot is being imported");
+      }
+      state.garbage = state.garbage.plus(slots);
+    });
   }
 
   /**
@@ -202,35 +198,32 @@ public final class SlotAssignment {
   }
 
   public CompletableFuture<Void> setMigrating(int slot, String target) {
-    return change(
-        state -> {
-          refuse(
-              SlotSet.range(slot, slot).minus(state.group.slots()),
-              "ERR I'm not the owner of hash slot %s");
-          String next = otherMaster(target).id();
-          String before = state.migrating.put(slot, next);
-          if (before != null && !before.equals(next)) {
-            throw CommandError.of(
-                "ERR The slot is migrating to another node. Close it first, by CLUSTER SETSLOT "
-                    + slot
-                    + " STABLE");
-          }
-        });
+    return change(state -> {
+      refuse(
+          SlotSet.range(slot, slot).minus(state.group.slots()),
+          "ERR I'm not the owner of hash slot %s");
+      String next = otherMaster(target).id();
+      String before = state.migrating.put(slot, next);
+      if (before != null && !before.equals(next)) {
+        throw CommandError.of(
+            "ERR The slot is migrating to another node. Close it first, by CLUSTER SETSLOT "
+                + slot
+                + " STABLE");
+      }
+    });
   }
 
   public CompletableFuture<Void> setImporting(int slot, String source) {
     SlotSet one = SlotSet.range(slot, slot);
     return loop.when(() -> !migrations.garbage().contains(slot), TRIM_MILLIS)
-        .thenCompose(
-            trimmed ->
-                change(
-                    state -> {
-                      refuse(
-                          one.intersection(state.group.slots()),
-                          "ERR I'm already the owner of hash slot %s");
-                      requireTrimmed(state, one);
-                      state.importing.put(slot, otherMaster(source).id());
-                    }));
+        .thenCompose(trimmed ->
+            change(state -> {
+              refuse(
+                  one.intersection(state.group.slots()),
+                  "ERR I'm already the owner of hash slot %s");
+              requireTrimmed(state, one);
+              state.importing.put(slot, otherMaster(source).id());
+            }));
   }
 
   /**
@@ -239,12 +232,11 @@ public final class SlotAssignment {
    */
   public CompletableFuture<Void> setStable(int slot) {
     return whenIdle()
-        .thenCompose(
-            idle -> {
-              String id = view.state().migrating.get(slot);
-              GroupInfo target = id == null ? null : view.topology().group(id);
-              return target == null ? close(slot) : rollBack(slot, target.leader());
-            });
+        .thenCompose(idle -> {
+          String id = view.state().migrating.get(slot);
+          GroupInfo target = id == null ? null : view.topology().group(id);
+          return target == null ? close(slot) : rollBack(slot, target.leader());
+        });
   }
 
   private CompletableFuture<Boolean> whenIdle() {
@@ -259,10 +251,9 @@ public final class SlotAssignment {
   private CompletableFuture<Void> rollBack(int slot, NodeAddress target) {
     return Futures.recover(
             () ->
-                Futures.repeat(
-                    () ->
-                        rpc.call(target, ClusterRpc.Request.CLOSE_IMPORT, out -> out.number(slot))
-                            .thenApply(in -> !in.flag())),
+                Futures.repeat(() ->
+                    rpc.call(target, ClusterRpc.Request.CLOSE_IMPORT, out -> out.number(slot))
+                        .thenApply(in -> !in.flag())),
             error -> {
               throw CommandError.of(
                   error.line()
@@ -271,9 +262,8 @@ public final class SlotAssignment {
                       + ", must close it first)");
             })
         .thenCompose(closed -> whenIdle())
-        .thenCompose(
-            idle ->
-                view.state().group.slots().contains(slot) ? close(slot) : take(slot, Transfer.ALL));
+        .thenCompose(idle ->
+            view.state().group.slots().contains(slot) ? close(slot) : take(slot, Transfer.ALL));
   }
 
   /**
@@ -289,14 +279,13 @@ public final class SlotAssignment {
                     ? close(slot)
                     : last);
     return loop.when(result::isDone, RESPONSE_MILLIS)
-        .thenCompose(
-            isDone -> {
-              if (!isDone) {
-                return CompletableFuture.completedFuture(false);
-              }
-              closing.remove(slot, result);
-              return result.thenApply(closed -> true);
-            });
+        .thenCompose(isDone -> {
+          if (!isDone) {
+            return CompletableFuture.completedFuture(false);
+          }
+          closing.remove(slot, result);
+          return result.thenApply(closed -> true);
+        });
   }
 
   private CompletableFuture<Void> close(int slot) {
@@ -349,11 +338,10 @@ public final class SlotAssignment {
         || migrations.isActive()) {
       return Futures.done();
     }
-    return change(
-        state -> {
-          orphans(state.migrating).forEach(state.migrating::remove);
-          orphans(state.importing).forEach(slot -> closeImport(state, slot));
-        });
+    return change(state -> {
+      orphans(state.migrating).forEach(state.migrating::remove);
+      orphans(state.importing).forEach(slot -> closeImport(state, slot));
+    });
   }
 
   private List<Integer> orphans(Map<Integer, String> open) {
@@ -371,11 +359,10 @@ public final class SlotAssignment {
    */
   public CompletableFuture<Void> closeAll() {
     if (view.state().isAnyOpen(SlotSet.ALL)) {
-      return change(
-          state -> {
-            state.migrating.clear();
-            state.importing.clear();
-          });
+      return change(state -> {
+        state.migrating.clear();
+        state.importing.clear();
+      });
     }
     return Futures.done();
   }

@@ -218,11 +218,10 @@ public final class SlotExporter {
       return Futures.done();
     }
     return outcome(handoff)
-        .thenCompose(
-            outcome ->
-                outcome == SlotImporter.Outcome.OPEN
-                    ? Futures.done()
-                    : member.commit(() -> end(handoff, outcome == SlotImporter.Outcome.TAKEN)));
+        .thenCompose(outcome ->
+            outcome == SlotImporter.Outcome.OPEN
+                ? Futures.done()
+                : member.commit(() -> end(handoff, outcome == SlotImporter.Outcome.TAKEN)));
   }
 
   private CompletableFuture<SlotImporter.Outcome> outcome(GroupState.Handoff handoff) {
@@ -234,12 +233,11 @@ public final class SlotExporter {
             target.leader(),
             ClusterRpc.Request.IMPORT_OUTCOME,
             out -> out.text(target.id()).text(handoff.attempt()))
-        .thenApply(
-            in -> {
-              SlotImporter.Outcome outcome = SlotImporter.Outcome.valueOf(in.text());
-              heartbeats.learn(ClusterMetadata.read(in));
-              return outcome;
-            });
+        .thenApply(in -> {
+          SlotImporter.Outcome outcome = SlotImporter.Outcome.valueOf(in.text());
+          heartbeats.learn(ClusterMetadata.read(in));
+          return outcome;
+        });
   }
 
   private void end(GroupState.Handoff handoff, boolean taken) {
@@ -250,18 +248,17 @@ public final class SlotExporter {
           "The slots {} {}",
           handoff.slots(),
           taken ? "have moved to another shard" : "remain on this shard");
-      editor.update(
-          state -> {
-            state.handoff = null;
-            // A target shard that was removed from the cluster may first have taken the slots, and
-            // passed some of them on to other shards.
-            SlotSet moved =
-                taken ? handoff.slots() : handoff.slots().minus(view.topology().own().slots());
-            if (!moved.isEmpty()) {
-              state.removeSlots(moved);
-              state.garbage = hasKeys ? state.garbage.plus(moved) : state.garbage;
-            }
-          });
+      editor.update(state -> {
+        state.handoff = null;
+        // A target shard that was removed from the cluster may first have taken the slots, and
+        // passed some of them on to other shards.
+        SlotSet moved =
+            taken ? handoff.slots() : handoff.slots().minus(view.topology().own().slots());
+        if (!moved.isEmpty()) {
+          state.removeSlots(moved);
+          state.garbage = hasKeys ? state.garbage.plus(moved) : state.garbage;
+        }
+      });
       router.redirectBlockedClients();
     }
     endExport(handoff, taken);

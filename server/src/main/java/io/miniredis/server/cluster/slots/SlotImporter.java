@@ -177,11 +177,10 @@ public final class SlotImporter {
                 migrations.archive(next.task);
               }
             })
-        .thenApply(
-            begun -> {
-              Futures.start(next::run);
-              return next.task;
-            });
+        .thenApply(begun -> {
+          Futures.start(next::run);
+          return next.task;
+        });
   }
 
   private GroupInfo source(SlotSet slots) {
@@ -223,30 +222,28 @@ public final class SlotImporter {
 
     CompletableFuture<?> run() {
       return Futures.repeat(this::tryOnce)
-          .whenComplete(
-              (done, failure) -> {
-                task.finish(MigrationTask.State.FAILED);
-                onChange.run();
-              });
+          .whenComplete((done, failure) -> {
+            task.finish(MigrationTask.State.FAILED);
+            onChange.run();
+          });
     }
 
     /** Makes one attempt to import, and completes with whether to try again. */
     private CompletableFuture<Boolean> tryOnce() {
       return Futures.succeeds(() -> importFrom(source(task.slots)), this::failed)
-          .thenCompose(
-              succeeded -> {
-                if (succeeded
-                    || transfer != Transfer.ALL
-                    || task.retries == MAX_RETRIES
-                    || MigrationTask.isPermanent(task.lastError)
-                    || !task.isActive()
-                    || leadership.hasEnded()) {
-                  return CompletableFuture.completedFuture(false);
-                }
-                long retries = task.retries + 1;
-                task.retries = retries;
-                return loop.delay(retries * RETRY_MILLIS);
-              });
+          .thenCompose(succeeded -> {
+            if (succeeded
+                || transfer != Transfer.ALL
+                || task.retries == MAX_RETRIES
+                || MigrationTask.isPermanent(task.lastError)
+                || !task.isActive()
+                || leadership.hasEnded()) {
+              return CompletableFuture.completedFuture(false);
+            }
+            long retries = task.retries + 1;
+            task.retries = retries;
+            return loop.delay(retries * RETRY_MILLIS);
+          });
     }
 
     private void failed(CommandError error) {
@@ -267,11 +264,10 @@ public final class SlotImporter {
           // EXPORT_END is only a shortcut: the source also asks for the outcome by itself.
           .thenCompose(ended -> rpc.call(source.leader(), ClusterRpc.Request.EXPORT_END, out -> {}))
           .handle((in, failure) -> moved.join())
-          .thenRun(
-              () -> {
-                LOG.info("Imported the slots {} from {}", task.slots, source.leader().endpoint());
-                task.finish(MigrationTask.State.COMPLETED);
-              });
+          .thenRun(() -> {
+            LOG.info("Imported the slots {} from {}", task.slots, source.leader().endpoint());
+            task.finish(MigrationTask.State.COMPLETED);
+          });
     }
 
     private CompletableFuture<Void> prepare(GroupInfo source) {
@@ -279,11 +275,10 @@ public final class SlotImporter {
           // Exchange a heartbeat first, so that the source knows this shard.
           .exchange(source.leader())
           .thenCompose(known -> step(this::markAsGarbage))
-          .thenCompose(
-              marked ->
-                  view.state().garbage.intersection(task.slots).isEmpty()
-                      ? Futures.done()
-                      : trimmer.deleteKeys(task.slots, this::step))
+          .thenCompose(marked ->
+              view.state().garbage.intersection(task.slots).isEmpty()
+                  ? Futures.done()
+                  : trimmer.deleteKeys(task.slots, this::step))
           .thenCompose(
               deleted -> rpc.call(source.leader(), ClusterRpc.Request.EXPORT_BEGIN, this::describe))
           .thenRun(() -> task.enter(MigrationTask.State.ACCUMULATE_BUFFER));
@@ -312,17 +307,16 @@ public final class SlotImporter {
       HeapLease lease = new HeapLease(memory);
       List<byte[]> pieces = new ArrayList<>();
       return fetch(source, pieces, lease)
-          .thenCompose(
-              in -> {
-                if (!in.flag()) {
-                  return step(() -> store(join(pieces, lease))).thenApply(stored -> true);
-                }
-                long epoch = in.number();
-                return beforeTakeover
-                    .apply(task.slots)
-                    .thenCompose(ready -> step(() -> take(join(pieces, lease), source, epoch)))
-                    .thenApply(taken -> false);
-              })
+          .thenCompose(in -> {
+            if (!in.flag()) {
+              return step(() -> store(join(pieces, lease))).thenApply(stored -> true);
+            }
+            long epoch = in.number();
+            return beforeTakeover
+                .apply(task.slots)
+                .thenCompose(ready -> step(() -> take(join(pieces, lease), source, epoch)))
+                .thenApply(taken -> false);
+          })
           .whenComplete((more, failure) -> lease.close());
     }
 
@@ -333,23 +327,21 @@ public final class SlotImporter {
     private CompletableFuture<WireReader> fetch(
         GroupInfo source, List<byte[]> pieces, HeapLease lease) {
       return rpc.call(source.leader(), ClusterRpc.Request.EXPORT_NEXT, out -> out.text(attempt))
-          .thenCompose(
-              in -> {
-                byte[] piece = task.counted(in.bytes());
-                pieces.add(piece);
-                long following = in.number();
-                sizes = Footprint.read(in);
-                if (pieces.size() == 1 && sizes.bytes() > 0) {
-                  requireRoom(piece.length + following);
-                }
-                // This runs in the background, because reserving heap may wait for a snapshot.
-                return loop.run(() -> lease.reserve(piece.length))
-                    .thenCompose(
-                        reserved ->
-                            following > 0
-                                ? fetch(source, pieces, lease)
-                                : CompletableFuture.completedFuture(in));
-              });
+          .thenCompose(in -> {
+            byte[] piece = task.counted(in.bytes());
+            pieces.add(piece);
+            long following = in.number();
+            sizes = Footprint.read(in);
+            if (pieces.size() == 1 && sizes.bytes() > 0) {
+              requireRoom(piece.length + following);
+            }
+            // This runs in the background, because reserving heap may wait for a snapshot.
+            return loop.run(() -> lease.reserve(piece.length))
+                .thenCompose(reserved ->
+                    following > 0
+                        ? fetch(source, pieces, lease)
+                        : CompletableFuture.completedFuture(in));
+          });
     }
 
     private void requireRoom(long batchBytes) {
@@ -400,11 +392,10 @@ public final class SlotImporter {
     private void take(byte[] lastBatch, GroupInfo source, long sourceEpoch) {
       store(lastBatch);
       task.enter(MigrationTask.State.TAKEOVER);
-      editor.update(
-          state -> {
-            state.addSlots(task.slots, Math.max(sourceEpoch, view.topology().epoch()) + 1);
-            state.taken.put(source.id(), attempt);
-          });
+      editor.update(state -> {
+        state.addSlots(task.slots, Math.max(sourceEpoch, view.topology().epoch()) + 1);
+        state.taken.put(source.id(), attempt);
+      });
     }
 
     private CompletableFuture<Void> step(Runnable work) {

@@ -177,12 +177,11 @@ public final class SlotRouter implements ClusterRouting {
    */
   public CompletableFuture<Void> requireCurrent() {
     return (isLeaderOverdue() ? CompletableFuture.completedFuture(false) : readIndex.whenCurrent())
-        .thenAccept(
-            isCurrent -> {
-              if (!isCurrent) {
-                throw CommandError.of(RoutingRules.notCurrent(current.get()));
-              }
-            });
+        .thenAccept(isCurrent -> {
+          if (!isCurrent) {
+            throw CommandError.of(RoutingRules.notCurrent(current.get()));
+          }
+        });
   }
 
   @Override
@@ -355,13 +354,10 @@ public final class SlotRouter implements ClusterRouting {
         && status.member().is(Flag.LACKS_CANDIDATE) == lacksCandidate) {
       return false;
     }
-    current.change(
-        last ->
-            last.with(
-                    last.member()
-                        .withPendingLeader(pending)
-                        .with(Flag.LACKS_CANDIDATE, lacksCandidate))
-                .withOverdue(Wait.ELECTION, isOverdue));
+    current.change(last ->
+        last.with(
+                last.member().withPendingLeader(pending).with(Flag.LACKS_CANDIDATE, lacksCandidate))
+            .withOverdue(Wait.ELECTION, isOverdue));
     return true;
   }
 

@@ -46,10 +46,9 @@ final class SlotScan {
     long began = loop.nanos();
     return isBatchComplete()
         ? Futures.done()
-        : Futures.repeat(
-            () ->
-                loop.exclusively(this::step)
-                    .thenApply(done -> !isBatchComplete() && loop.nanos() - began < BATCH_NANOS));
+        : Futures.repeat(() ->
+            loop.exclusively(this::step)
+                .thenApply(done -> !isBatchComplete() && loop.nanos() - began < BATCH_NANOS));
   }
 
   private boolean isBatchComplete() {

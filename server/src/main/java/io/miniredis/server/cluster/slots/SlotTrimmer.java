@@ -68,10 +68,8 @@ public final class SlotTrimmer {
                   work.run();
                 });
     return deleteKeys(slots, step)
-        .thenCompose(
-            deleted ->
-                step.apply(
-                    () -> editor.update(state -> state.garbage = state.garbage.minus(slots))));
+        .thenCompose(deleted ->
+            step.apply(() -> editor.update(state -> state.garbage = state.garbage.minus(slots))));
   }
 
   /**
@@ -90,10 +88,9 @@ public final class SlotTrimmer {
           keyspace.execute(batch.toBytes());
         };
     return Futures.withoutResult(
-        Futures.repeat(
-            () ->
-                scan.findBatch()
-                    .thenCompose(found -> step.apply(deleteFound))
-                    .thenApply(deleted -> !scan.isComplete())));
+        Futures.repeat(() ->
+            scan.findBatch()
+                .thenCompose(found -> step.apply(deleteFound))
+                .thenApply(deleted -> !scan.isComplete())));
   }
 }

@@ -185,23 +185,22 @@ public final class GroupStateEditor {
       gossip.learn(ClusterMetadata.ofFeatureVersion(firstFeatureVersion()));
     }
     BootstrapPlan plan = bootstrap.importData(id);
-    update(
-        state -> {
-          state.group =
-              new GroupInfo(
-                  id, 1, 0, SlotSet.EMPTY, layout.self(), member.members(), ConfigVersion.NONE);
-          if (layout.otherShards().isEmpty()) {
-            state.addSlots(layout.slots(), layout.epoch());
-          } else {
-            LOG.info("This shard claims its slots once it has contacted {}", layout.otherShards());
-          }
-          state.garbage = keyspace.isEmpty() ? SlotSet.EMPTY : SlotSet.ALL.minus(layout.slots());
-          state.initialData = plan.fingerprints();
-          firstConfig.configure(
-              state,
-              plan.members().stream()
-                  .collect(Collectors.toMap(BootstrapMember::address, BootstrapMember::files)),
-              bootstrap.restore());
-        });
+    update(state -> {
+      state.group =
+          new GroupInfo(
+              id, 1, 0, SlotSet.EMPTY, layout.self(), member.members(), ConfigVersion.NONE);
+      if (layout.otherShards().isEmpty()) {
+        state.addSlots(layout.slots(), layout.epoch());
+      } else {
+        LOG.info("This shard claims its slots once it has contacted {}", layout.otherShards());
+      }
+      state.garbage = keyspace.isEmpty() ? SlotSet.EMPTY : SlotSet.ALL.minus(layout.slots());
+      state.initialData = plan.fingerprints();
+      firstConfig.configure(
+          state,
+          plan.members().stream()
+              .collect(Collectors.toMap(BootstrapMember::address, BootstrapMember::files)),
+          bootstrap.restore());
+    });
   }
 }

@@ -77,11 +77,10 @@ public final class Topology {
     covered =
         hasAllSlots
             && groups.stream()
-                .noneMatch(
-                    group ->
-                        !group.equals(own)
-                            && !group.slots().isEmpty()
-                            && failed.contains(group.leader()));
+                .noneMatch(group ->
+                    !group.equals(own)
+                        && !group.slots().isEmpty()
+                        && failed.contains(group.leader()));
     knowsAllShards = hasAllSlots || nodes.containsAll(seeds);
     isIsolated =
         nodes.size() > 1 && nodes.stream().filter(failed::contains).count() == nodes.size() - 1;

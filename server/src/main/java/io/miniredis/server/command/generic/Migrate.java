@@ -148,14 +148,12 @@ final class Migrate implements Command {
   /** The command's reservations end when it begins to wait, so the transfer has its own. */
   private KeyMigration.Outcome offload(Call call, KeyMigration migration) {
     HeapLease lease = new HeapLease(memoryBudget);
-    return call.offload(
-        () -> {
-          try (lease) {
-            lease.add(migration.bytes());
-            return migration.run(
-                outbound.lookUp(migration.target().host(), migration.timeoutMillis()));
-          }
-        });
+    return call.offload(() -> {
+      try (lease) {
+        lease.add(migration.bytes());
+        return migration.run(outbound.lookUp(migration.target().host(), migration.timeoutMillis()));
+      }
+    });
   }
 
   private KeyMigration migration(
@@ -227,16 +225,15 @@ final class Migrate implements Command {
     HeapMeter heap = call.memory().newMeter(null);
     outcome
         .taken()
-        .forEach(
-            (arg, mark) -> {
-              long before = heap.used();
-              DumpedKey now = item(call, arg, heap);
-              if (now.checksum() != mark) {
-                changed.add(now);
-              } else {
-                heap.rewind(before);
-              }
-            });
+        .forEach((arg, mark) -> {
+          long before = heap.used();
+          DumpedKey now = item(call, arg, heap);
+          if (now.checksum() != mark) {
+            changed.add(now);
+          } else {
+            heap.rewind(before);
+          }
+        });
     return changed;
   }
 

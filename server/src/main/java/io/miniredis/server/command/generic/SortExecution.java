@@ -257,12 +257,11 @@ final class SortExecution {
   private void forEachKeyOfPatterns(Consumer<Slice> visitor) {
     Stream.concat(Stream.ofNullable(query.by()), query.gets().stream())
         .filter(SortPattern::isPattern)
-        .forEach(
-            pattern ->
-                forEach(
-                    0,
-                    size(call, source),
-                    member -> visitor.accept(requireNonNull(pattern.keyOf(member.toBytes())))));
+        .forEach(pattern ->
+            forEach(
+                0,
+                size(call, source),
+                member -> visitor.accept(requireNonNull(pattern.keyOf(member.toBytes())))));
   }
 
   private long bytesFound(SortPattern pattern, byte[] element) {

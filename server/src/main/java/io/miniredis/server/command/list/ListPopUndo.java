@@ -17,15 +17,14 @@ final class ListPopUndo {
    */
   static void pushBack(Call call, int key, ListEnd end, Slice... elements) {
     call.block()
-        .ifUndelivered(
-            later -> {
-              ListValue list = later.findOrCreate(key, ListValue.TYPE);
-              for (int i = elements.length - 1; i >= 0; i--) {
-                list.push(end, elements[i]);
-              }
-              later.changed(key, ListEnds.pushEvent(end));
-              propagate(later, key, end, elements);
-            });
+        .ifUndelivered(later -> {
+          ListValue list = later.findOrCreate(key, ListValue.TYPE);
+          for (int i = elements.length - 1; i >= 0; i--) {
+            list.push(end, elements[i]);
+          }
+          later.changed(key, ListEnds.pushEvent(end));
+          propagate(later, key, end, elements);
+        });
   }
 
   private static void propagate(Call call, int key, ListEnd end, Slice[] elements) {

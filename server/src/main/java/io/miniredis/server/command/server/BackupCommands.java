@@ -119,14 +119,13 @@ final class BackupCommands {
     if (call.isNested()) {
       throw CommandError.of("ERR Command not allowed inside a transaction");
     }
-    return call.offload(
-        () -> {
-          try {
-            return work.call();
-          } catch (IOException e) {
-            throw CommandError.of("ERR Backup failed: " + FileErrors.describe(e));
-          }
-        });
+    return call.offload(() -> {
+      try {
+        return work.call();
+      } catch (IOException e) {
+        throw CommandError.of("ERR Backup failed: " + FileErrors.describe(e));
+      }
+    });
   }
 
   private static final CommandSpec BACKUP_LIST =

@@ -100,10 +100,9 @@ final class FormerLimits {
 
   private static boolean hasUpperShapeUnit(Arguments call) {
     return IntStream.range(2, call.argc())
-        .anyMatch(
-            i ->
-                (call.argIs(i, "BYRADIUS") && isUpperUnit(call, i + 2))
-                    || (call.argIs(i, "BYBOX") && isUpperUnit(call, i + 3)));
+        .anyMatch(i ->
+            (call.argIs(i, "BYRADIUS") && isUpperUnit(call, i + 2))
+                || (call.argIs(i, "BYBOX") && isUpperUnit(call, i + 3)));
   }
 
   private static boolean isUpperUnit(Arguments call, int index) {

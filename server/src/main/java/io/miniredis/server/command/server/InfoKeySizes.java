@@ -21,15 +21,14 @@ final class InfoKeySizes {
     boolean named = IntStream.range(1, call.argc()).anyMatch(i -> call.argIs(i, "KEYSIZES"));
     Map<Integer, KeySizes> all = named ? sampler.exact(call.now()) : sampler.recent(call.now());
     text.section("Keysizes");
-    all.forEach(
-        (db, sizes) -> {
-          for (int kind = 0; kind < KeySizes.NAMES.size(); kind++) {
-            String line = format(sizes, kind);
-            if (!line.isEmpty()) {
-              text.put("db" + db + "_distrib_" + KeySizes.NAMES.get(kind), line);
-            }
-          }
-        });
+    all.forEach((db, sizes) -> {
+      for (int kind = 0; kind < KeySizes.NAMES.size(); kind++) {
+        String line = format(sizes, kind);
+        if (!line.isEmpty()) {
+          text.put("db" + db + "_distrib_" + KeySizes.NAMES.get(kind), line);
+        }
+      }
+    });
   }
 
   private static String format(KeySizes sizes, int kind) {

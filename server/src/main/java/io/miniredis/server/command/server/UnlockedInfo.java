@@ -75,9 +75,8 @@ public final class UnlockedInfo {
     text.section("Keyspace");
     engine
         .keyCounts()
-        .forEach(
-            db ->
-                text.put("db" + db.database(), "keys=" + db.keys() + ",expires=" + db.expiring()));
+        .forEach(db ->
+            text.put("db" + db.database(), "keys=" + db.keys() + ",expires=" + db.expiring()));
     InfoModules.writeSection(text, "Queues", engine, key -> true);
   }
 }

@@ -60,13 +60,12 @@ final class UsageMatcher {
       open.stream()
           .filter(this::isNext)
           .findFirst()
-          .ifPresent(
-              option -> {
-                take(option);
-                if (!option.optional()) {
-                  open.remove(option);
-                }
-              });
+          .ifPresent(option -> {
+            take(option);
+            if (!option.optional()) {
+              open.remove(option);
+            }
+          });
     }
   }
 

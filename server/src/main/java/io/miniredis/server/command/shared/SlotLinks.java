@@ -18,18 +18,17 @@ public final class SlotLinks {
   /** Throws a {@link CommandError} that names both keys. */
   public static void requireSameSlot(Slice key, @Nullable Value value) {
     if (value != null) {
-      value.forEachLink(
-          (linked, reads) -> {
-            if (HashSlot.of(linked) != HashSlot.of(key)) {
-              throw CommandError.of(
-                  String.format(
-                      Locale.ROOT,
-                      "CROSSSLOT '%s' is linked to '%s' in another slot; give"
-                          + " both the same hash tag, or use a replication group",
-                      key,
-                      linked));
-            }
-          });
+      value.forEachLink((linked, reads) -> {
+        if (HashSlot.of(linked) != HashSlot.of(key)) {
+          throw CommandError.of(
+              String.format(
+                  Locale.ROOT,
+                  "CROSSSLOT '%s' is linked to '%s' in another slot; give"
+                      + " both the same hash tag, or use a replication group",
+                  key,
+                  linked));
+        }
+      });
     }
   }
 }

@@ -31,15 +31,14 @@ final class SortedSetPopUndo {
       scores[i] = elements.score();
     }
     call.block()
-        .ifUndelivered(
-            later -> {
-              SortedSetValue set = later.findOrCreate(key, SortedSetValue.TYPE);
-              for (int i = 0; i < n; i++) {
-                set.put(members[i], scores[i], SortedSetValue.ONLY_NEW);
-              }
-              later.changed(key, ADDED);
-              propagate(later, key, members, scores);
-            });
+        .ifUndelivered(later -> {
+          SortedSetValue set = later.findOrCreate(key, SortedSetValue.TYPE);
+          for (int i = 0; i < n; i++) {
+            set.put(members[i], scores[i], SortedSetValue.ONLY_NEW);
+          }
+          later.changed(key, ADDED);
+          propagate(later, key, members, scores);
+        });
   }
 
   private static void propagate(Call call, int key, Slice[] members, double[] scores) {

@@ -92,19 +92,18 @@ final class Lcs implements Command {
     reply.bulk("matches");
     long matches = reply.beginArray();
     int[] count = {0};
-    common.ranges(
-        (aStart, bStart, length) -> {
-          if (length < minLength) {
-            return;
-          }
-          count[0]++;
-          reply.array(withLength ? 3 : 2);
-          range(reply, aStart, length);
-          range(reply, bStart, length);
-          if (withLength) {
-            reply.integer(length);
-          }
-        });
+    common.ranges((aStart, bStart, length) -> {
+      if (length < minLength) {
+        return;
+      }
+      count[0]++;
+      reply.array(withLength ? 3 : 2);
+      range(reply, aStart, length);
+      range(reply, bStart, length);
+      if (withLength) {
+        reply.integer(length);
+      }
+    });
     reply.endArray(matches, count[0]);
     reply.bulk("len");
     reply.integer(common.length());

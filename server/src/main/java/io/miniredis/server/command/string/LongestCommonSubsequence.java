@@ -122,11 +122,10 @@ final class LongestCommonSubsequence {
   byte[] bytes() {
     byte[] result = new byte[length];
     int[] at = {length};
-    ranges(
-        (aStart, bStart, n) -> {
-          at[0] -= n;
-          System.arraycopy(a.array(), a.offset() + aStart, result, at[0], n);
-        });
+    ranges((aStart, bStart, n) -> {
+      at[0] -= n;
+      System.arraycopy(a.array(), a.offset() + aStart, result, at[0], n);
+    });
     return result;
   }
 }

@@ -71,11 +71,8 @@ public final class Settings
   public static boolean isShared(Setting<?> setting) {
     boolean ofMachine =
         TABLES.stream()
-            .anyMatch(
-                table ->
-                    !table.equals(MEMORY)
-                        && !table.equals(ENCODING)
-                        && table.rows().contains(setting));
+            .anyMatch(table ->
+                !table.equals(MEMORY) && !table.equals(ENCODING) && table.rows().contains(setting));
     return setting.mutable()
         && setting.effective()
         && !setting.secret()

@@ -95,9 +95,8 @@ public final class SettingTypes {
             choices.stream()
                 .filter(choice -> printer.apply(choice).equalsIgnoreCase(text))
                 .findFirst()
-                .orElseThrow(
-                    () ->
-                        new ConfigException("argument(s) must be one of the following: " + words)),
+                .orElseThrow(() ->
+                    new ConfigException("argument(s) must be one of the following: " + words)),
         printer);
   }
 

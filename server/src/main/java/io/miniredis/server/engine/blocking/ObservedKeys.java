@@ -155,10 +155,9 @@ public final class ObservedKeys {
       if (!part.isEmpty()) {
         DatabaseShard keysOfA = part.shard.database(a);
         DatabaseShard keysOfB = part.shard.database(b);
-        part.changeAll(
-            name ->
-                (name.database() == a || name.database() == b)
-                    && (name.isIn(keysOfA, now) || name.isIn(keysOfB, now)));
+        part.changeAll(name ->
+            (name.database() == a || name.database() == b)
+                && (name.isIn(keysOfA, now) || name.isIn(keysOfB, now)));
       }
     }
   }

@@ -259,12 +259,11 @@ public final class Databases {
     for (Shard shard : shards) {
       DatabaseShard k = shard.databaseIfAny(database);
       if (k != null) {
-        k.records.forEach(
-            address -> {
-              if (!k.records.isExpired(address, now)) {
-                visitor.accept(k.records.key(address, key));
-              }
-            });
+        k.records.forEach(address -> {
+          if (!k.records.isExpired(address, now)) {
+            visitor.accept(k.records.key(address, key));
+          }
+        });
       }
     }
   }

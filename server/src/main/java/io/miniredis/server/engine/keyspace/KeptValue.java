@@ -153,13 +153,12 @@ public final class KeptValue {
    */
   void changed(Shard shard, long growth) {
     shard.uncount(Math.max(0, -growth));
-    update(
-        () -> {
-          long lost = arguments - growth - credit;
-          arguments = 0;
-          credit = MoreMath.clamp(-lost, 0, MAX_CREDIT);
-          dropped += Math.max(0, lost);
-        });
+    update(() -> {
+      long lost = arguments - growth - credit;
+      arguments = 0;
+      credit = MoreMath.clamp(-lost, 0, MAX_CREDIT);
+      dropped += Math.max(0, lost);
+    });
   }
 
   /**
@@ -171,11 +170,10 @@ public final class KeptValue {
     long ofValue = oldValue != null && isSame(oldValue, value) ? oldValue.bytes() : 0;
     shard.uncount(ofRecord + ofValue);
     hasLeftKeyspace = hasLeftKeyspace || ofValue > 0;
-    update(
-        () -> {
-          deletedRecord = Math.max(deletedRecord, ofRecord);
-          deletedValue = Math.max(deletedValue, ofValue);
-        });
+    update(() -> {
+      deletedRecord = Math.max(deletedRecord, ofRecord);
+      deletedValue = Math.max(deletedValue, ofValue);
+    });
   }
 
   /**

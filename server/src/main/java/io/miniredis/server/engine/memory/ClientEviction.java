@@ -133,10 +133,8 @@ public final class ClientEviction {
     ticksWithoutRoom = memory.room() < 0 ? ticksWithoutRoom + 1 : 0;
     if (ticksWithoutRoom >= MAX_TICKS_WITHOUT_ROOM) {
       sessionRegistry.all().stream()
-          .map(
-              session ->
-                  new Share(
-                      session, false, session.buffers().total() + session.buffers().borrowed()))
+          .map(session ->
+              new Share(session, false, session.buffers().total() + session.buffers().borrowed()))
           .filter(share -> share.bytes >= MemoryBudget.LARGE)
           .max(Comparator.comparingLong(Share::bytes))
           .ifPresentOrElse(share -> close(share.session, Limit.HEAP), this::closeSlowReaders);

@@ -651,12 +651,11 @@ public final class MemoryBudget {
    */
   public HeapMeter roomCheck() {
     AtomicLong total = new AtomicLong();
-    return new HeapMeter(
-        bytes -> {
-          if (!hasRoom(total.addAndGet(bytes))) {
-            throw CommandError.OUT_OF_HEAP;
-          }
-        });
+    return new HeapMeter(bytes -> {
+      if (!hasRoom(total.addAndGet(bytes))) {
+        throw CommandError.OUT_OF_HEAP;
+      }
+    });
   }
 
   /** Reserves bytes without checking the room, until they are {@linkplain #release released}. */

@@ -51,12 +51,11 @@ final class ListpackBuilder {
     pass(elements, (a, offset, length) -> passed += length);
     byte[] head = new byte[Listpack.HEADER];
     writeHead(Math.toIntExact(passed), head);
-    out.writeString(
-        target -> {
-          target.write(head);
-          pass(elements, target);
-          target.write(new byte[] {(byte) PackedArrayReader.END});
-        });
+    out.writeString(target -> {
+      target.write(head);
+      pass(elements, target);
+      target.write(new byte[] {(byte) PackedArrayReader.END});
+    });
     clear();
   }
 

@@ -83,12 +83,11 @@ final class LongStringEncoder {
   /** Passes on whole blocks, and leaves the rest in {@link #block}. */
   private void split(ByteSource source, ByteSink blocks) {
     filled = 0;
-    source.writeTo(
-        (bytes, offset, n) -> {
-          for (int done = 0; done < n; ) {
-            done += take(bytes, offset + done, n - done, blocks);
-          }
-        });
+    source.writeTo((bytes, offset, n) -> {
+      for (int done = 0; done < n; ) {
+        done += take(bytes, offset + done, n - done, blocks);
+      }
+    });
   }
 
   private int take(byte[] bytes, int offset, int available, ByteSink blocks) {

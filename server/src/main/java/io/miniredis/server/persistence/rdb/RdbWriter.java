@@ -62,12 +62,11 @@ public final class RdbWriter {
 
   /** Writes derived data of an extension, as one auxiliary field for each piece. */
   public void writeDerivedData(String extension, Consumer<Consumer<byte[]>> pieces) {
-    pieces.accept(
-        piece -> {
-          out.writeByte(RdbOpcodes.AUX);
-          out.writeString(Slice.of(DERIVED + extension));
-          out.writeString(Slice.of(piece));
-        });
+    pieces.accept(piece -> {
+      out.writeByte(RdbOpcodes.AUX);
+      out.writeString(Slice.of(DERIVED + extension));
+      out.writeString(Slice.of(piece));
+    });
   }
 
   /** Writes the source code of a function library. */

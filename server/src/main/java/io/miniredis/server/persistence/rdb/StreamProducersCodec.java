@@ -30,14 +30,13 @@ final class StreamProducersCodec {
     out.writeLength(producers.added());
     out.writeLength(producers.duplicates());
     out.writeLength(count[0]);
-    producers.forEach(
-        (producer, message, id, millis) -> {
-          out.writeString(producer);
-          out.writeString(message);
-          out.writeLongLe(id.ms());
-          out.writeLongLe(id.seq());
-          out.writeLongLe(millis);
-        });
+    producers.forEach((producer, message, id, millis) -> {
+      out.writeString(producer);
+      out.writeString(message);
+      out.writeLongLe(id.ms());
+      out.writeLongLe(id.seq());
+      out.writeLongLe(millis);
+    });
     sink.write(out.toBytes());
   }
 

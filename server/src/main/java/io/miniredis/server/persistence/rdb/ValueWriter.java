@@ -150,22 +150,20 @@ public final class ValueWriter {
   private static @Nullable TableSnapshotIterator walk(SetValue set, RdbOutput out) {
     long earliest = set.nextExpiry();
     writeHead(set, out);
-    return set.walk(
-        (member, expiry) -> {
-          writeExpiry(expiry, earliest, out);
-          out.writeString(member);
-        });
+    return set.walk((member, expiry) -> {
+      writeExpiry(expiry, earliest, out);
+      out.writeString(member);
+    });
   }
 
   private static @Nullable TableSnapshotIterator walk(HashValue hash, RdbOutput out) {
     long earliest = hash.nextExpiry();
     writeHead(hash, out);
-    return hash.walk(
-        (field, content, expiry) -> {
-          writeExpiry(expiry, earliest, out);
-          out.writeString(field);
-          out.writeString(content);
-        });
+    return hash.walk((field, content, expiry) -> {
+      writeExpiry(expiry, earliest, out);
+      out.writeString(field);
+      out.writeString(content);
+    });
   }
 
   /** Writes the earliest expiry, if there is one, and the number of elements. */

@@ -37,27 +37,23 @@ final class ConsumersReply {
             QueueValue.GET,
             waiter -> rows.computeIfAbsent(ConsumerName.of(waiter), name -> new Row()).waiting++);
     if (queue != null) {
-      queue.forEachConsumer(
-          consumer -> {
-            long idle = Math.max(0, now - consumer.lastDelivery());
-            if (consumer.leased() > 0
-                || idle < RECENT_MILLIS
-                || rows.containsKey(consumer.name())) {
-              Row row = rows.computeIfAbsent(consumer.name(), name -> new Row());
-              row.leased = consumer.leased();
-              row.idle = idle;
-            }
-          });
+      queue.forEachConsumer(consumer -> {
+        long idle = Math.max(0, now - consumer.lastDelivery());
+        if (consumer.leased() > 0 || idle < RECENT_MILLIS || rows.containsKey(consumer.name())) {
+          Row row = rows.computeIfAbsent(consumer.name(), name -> new Row());
+          row.leased = consumer.leased();
+          row.idle = idle;
+        }
+      });
     }
     call.reply().array(rows.size());
-    rows.forEach(
-        (name, row) -> {
-          ReplyMap map = new ReplyMap(call.reply());
-          map.put("name", name);
-          map.put("leased", row.leased);
-          map.put("waiting", row.waiting);
-          map.put("idle", row.idle);
-          map.end();
-        });
+    rows.forEach((name, row) -> {
+      ReplyMap map = new ReplyMap(call.reply());
+      map.put("name", name);
+      map.put("leased", row.leased);
+      map.put("waiting", row.waiting);
+      map.put("idle", row.idle);
+      map.end();
+    });
   }
 }

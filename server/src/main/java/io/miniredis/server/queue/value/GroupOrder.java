@@ -77,12 +77,11 @@ public final class GroupOrder {
   private static List<QueueJob> sorted(
       JobGroup group, Predicate<QueueJob> filter, Comparator<QueueJob> order) {
     List<QueueJob> jobs = new ArrayList<>();
-    group.forEach(
-        job -> {
-          if (filter.test(job)) {
-            jobs.add(job);
-          }
-        });
+    group.forEach(job -> {
+      if (filter.test(job)) {
+        jobs.add(job);
+      }
+    });
     jobs.sort(order);
     return jobs;
   }

@@ -131,11 +131,8 @@ public final class JobFlow {
   public @Nullable JobStep cursorPast(JobStep step) {
     return steps().stream()
         .takeWhile(earlier -> earlier != step)
-        .filter(
-            earlier ->
-                earlier.wasOverwritten
-                    && earlier.started <= step.started
-                    && earlier.ended > step.ended)
+        .filter(earlier ->
+            earlier.wasOverwritten && earlier.started <= step.started && earlier.ended > step.ended)
         .findFirst()
         .orElse(null);
   }

@@ -405,12 +405,11 @@ final class JobGroups {
 
   private List<JobGroup> select(Predicate<JobGroup> filter) {
     List<JobGroup> selected = new ArrayList<>();
-    byName.forEach(
-        each -> {
-          if (each instanceof JobGroup group && filter.test(group)) {
-            selected.add(group);
-          }
-        });
+    byName.forEach(each -> {
+      if (each instanceof JobGroup group && filter.test(group)) {
+        selected.add(group);
+      }
+    });
     return selected;
   }
 
@@ -553,14 +552,13 @@ final class JobGroups {
 
   /** Sorts each group's waiting jobs by their sequence numbers, after a load. */
   void sort() {
-    byName.forEach(
-        each -> {
-          JobGroup group = (JobGroup) each;
-          JobLine suspects = group.suspects();
-          if (suspects != null) {
-            suspects.sort();
-          }
-          group.line.sort();
-        });
+    byName.forEach(each -> {
+      JobGroup group = (JobGroup) each;
+      JobLine suspects = group.suspects();
+      if (suspects != null) {
+        suspects.sort();
+      }
+      group.line.sort();
+    });
   }
 }

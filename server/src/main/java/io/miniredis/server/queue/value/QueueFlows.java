@@ -444,13 +444,12 @@ public final class QueueFlows {
    */
   public List<QueueJob> letters(long token) {
     List<QueueJob> letters = new ArrayList<>();
-    jobs.forEach(
-        job -> {
-          JobParent parent = job.flow().parent;
-          if (parent != null && parent.token() == token && job.origin() != null) {
-            letters.add(job);
-          }
-        });
+    jobs.forEach(job -> {
+      JobParent parent = job.flow().parent;
+      if (parent != null && parent.token() == token && job.origin() != null) {
+        letters.add(job);
+      }
+    });
     return letters;
   }
 
@@ -570,18 +569,17 @@ public final class QueueFlows {
       each.children.queues().forEach(key -> visitor.link(Slice.of(key), false));
     }
     if (size > 0) {
-      jobs.forEach(
-          job -> {
-            JobParent parent = job.flow().parent;
-            JobChildren open = job.flow().open();
-            if (parent != null) {
-              visitor.link(Slice.of(parent.queue()), false);
-            }
-            if (open != null) {
-              open.queues().forEach(key -> visitor.link(Slice.of(key), true));
-            }
-            queuesOfDeferred(job).forEach(key -> visitor.link(Slice.of(key), true));
-          });
+      jobs.forEach(job -> {
+        JobParent parent = job.flow().parent;
+        JobChildren open = job.flow().open();
+        if (parent != null) {
+          visitor.link(Slice.of(parent.queue()), false);
+        }
+        if (open != null) {
+          open.queues().forEach(key -> visitor.link(Slice.of(key), true));
+        }
+        queuesOfDeferred(job).forEach(key -> visitor.link(Slice.of(key), true));
+      });
     }
   }
 

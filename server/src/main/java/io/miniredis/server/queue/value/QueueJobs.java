@@ -613,20 +613,19 @@ final class QueueJobs {
     } else if (n > 0) {
       JobIndex rest = new JobIndex();
       List<QueueJob> succeeded = new ArrayList<>();
-      byId.forEach(
-          job -> {
-            byId.beforeChange(job); // an iteration stays in this index
-            if (job.state == state) {
-              unlink(job);
-              ended(job, JobOutcome.CANCELLED);
-              if (job.successor() != null) {
-                succeeded.add(job);
-              }
-              visitor.accept(job);
-            } else {
-              rest.insert(job);
-            }
-          });
+      byId.forEach(job -> {
+        byId.beforeChange(job); // an iteration stays in this index
+        if (job.state == state) {
+          unlink(job);
+          ended(job, JobOutcome.CANCELLED);
+          if (job.successor() != null) {
+            succeeded.add(job);
+          }
+          visitor.accept(job);
+        } else {
+          rest.insert(job);
+        }
+      });
       byId.abandon();
       byId = rest;
       addSuccessors(succeeded);

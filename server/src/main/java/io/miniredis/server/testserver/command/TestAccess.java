@@ -43,20 +43,19 @@ record TestAccess(Config config, Supplier<TestControls> testControls) {
     boolean isNewControl =
         !session.isTestControl() && session.id() != 0 && !session.clientConnection().isConsole();
     session.beginControlling();
-    return call.offload(
-        () -> {
-          try {
-            TestControls controls = testControls.get();
-            if (isNewControl) {
-              controls.addControlConnection();
-            }
-            return work.apply(controls);
-          } catch (IllegalArgumentException | IllegalStateException | UncheckedIOException e) {
-            throw error("ERR", e);
-          } catch (AssertionError e) {
-            throw error("ASSERTION", e);
-          }
-        });
+    return call.offload(() -> {
+      try {
+        TestControls controls = testControls.get();
+        if (isNewControl) {
+          controls.addControlConnection();
+        }
+        return work.apply(controls);
+      } catch (IllegalArgumentException | IllegalStateException | UncheckedIOException e) {
+        throw error("ERR", e);
+      } catch (AssertionError e) {
+        throw error("ASSERTION", e);
+      }
+    });
   }
 
   /** An error is one line, so tabs stand for the line breaks of the message. */

@@ -80,13 +80,12 @@ final class CommandPattern implements Predicate<RecordedCommand> {
         isGlob(glob)
             ? table.rows().stream().filter(row -> matches(glob, lastWord(row), true))
             : Stream.ofNullable(table.find(name, 0, name.length));
-    return rows.flatMap(
-        row -> {
-          CommandTable subcommands = row.subcommands();
-          return subcommands == null || index + 1 == globs.size()
-              ? Stream.of(row)
-              : named(subcommands, index + 1);
-        });
+    return rows.flatMap(row -> {
+      CommandTable subcommands = row.subcommands();
+      return subcommands == null || index + 1 == globs.size()
+          ? Stream.of(row)
+          : named(subcommands, index + 1);
+    });
   }
 
   private static String lastWord(CommandTable.Row row) {

@@ -96,10 +96,9 @@ public final class FaultInjector implements ConnectionInterceptor {
   CompletableFuture<Void> update() {
     return CompletableFuture.allOf(
         engine.sessionRegistry().all().stream()
-            .map(
-                session ->
-                    CompletableFuture.runAsync(
-                        () -> intercept(session), task -> execute(session, task)))
+            .map(session ->
+                CompletableFuture.runAsync(
+                    () -> intercept(session), task -> execute(session, task)))
             .toArray(CompletableFuture<?>[]::new));
   }
 

@@ -98,13 +98,12 @@ final class TableHash extends TableElements implements HashEncoding {
   public TableSnapshotIterator walk(HashValue.TimedVisitor visitor) {
     Slice field = new Slice();
     Slice value = new Slice();
-    return table.walk(
-        element -> {
-          byte[] record = RecordTable.recordOf(element);
-          visitor.visit(
-              PackedRecord.key(record, field),
-              PackedRecord.value(record, value),
-              ExpiringRecordTable.expiryOf(element));
-        });
+    return table.walk(element -> {
+      byte[] record = RecordTable.recordOf(element);
+      visitor.visit(
+          PackedRecord.key(record, field),
+          PackedRecord.value(record, value),
+          ExpiringRecordTable.expiryOf(element));
+    });
   }
 }

@@ -77,10 +77,9 @@ final class TableSet extends TableElements implements SetEncoding {
   @Override
   public TableSnapshotIterator walk(SetValue.TimedVisitor visitor) {
     Slice member = new Slice();
-    return table.walk(
-        element ->
-            visitor.visit(
-                PackedRecord.key(RecordTable.recordOf(element), member),
-                ExpiringRecordTable.expiryOf(element)));
+    return table.walk(element ->
+        visitor.visit(
+            PackedRecord.key(RecordTable.recordOf(element), member),
+            ExpiringRecordTable.expiryOf(element)));
   }
 }

@@ -226,11 +226,10 @@ final class IndexedSortedSet extends SortedSetEncoding {
   @Override
   TableSnapshotIterator walk(SortedSetValue.Visitor visitor) {
     Slice member = new Slice();
-    return table.walk(
-        element -> {
-          byte[] r = (byte[]) element;
-          visitor.visit(PackedRecord.key(r, member), score(r));
-        });
+    return table.walk(element -> {
+      byte[] r = (byte[]) element;
+      visitor.visit(PackedRecord.key(r, member), score(r));
+    });
   }
 
   long recordBytes() {

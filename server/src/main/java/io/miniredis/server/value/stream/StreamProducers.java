@@ -49,12 +49,11 @@ public final class StreamProducers {
     StreamProducers c = new StreamProducers(duration, maxSize, toAccount);
     c.added = added;
     c.duplicates = duplicates;
-    table.forEach(
-        o -> {
-          StreamProducer twin = ((StreamProducer) o).copy();
-          c.insert(twin);
-          toAccount.bytes += twin.heapBytes();
-        });
+    table.forEach(o -> {
+      StreamProducer twin = ((StreamProducer) o).copy();
+      c.insert(twin);
+      toAccount.bytes += twin.heapBytes();
+    });
     return c;
   }
 

@@ -49,12 +49,11 @@ class ControlLoopTest {
   @Test
   void slowWorkRunsInTheBackgroundAndItsContinuationOnTheLoop() {
     finish(
-        loop.submit(
-            () ->
-                loop.run(() -> events.add(where()))
-                    .thenRun(() -> events.add(where()))
-                    .thenCompose(done -> loop.exclusively(() -> events.add(where())))
-                    .thenRun(() -> events.add(where()))));
+        loop.submit(() ->
+            loop.run(() -> events.add(where()))
+                .thenRun(() -> events.add(where()))
+                .thenCompose(done -> loop.exclusively(() -> events.add(where())))
+                .thenRun(() -> events.add(where()))));
 
     assertThat(events).containsExactly("elsewhere", "loop", "elsewhere, locked", "loop");
   }
@@ -78,15 +77,13 @@ class ControlLoopTest {
   @Test
   void triggersDuringARunCauseOneMoreRunAlsoAfterAFailure() {
     Runnable trigger =
-        loop.coalescing(
-            () -> {
-              events.add("begins at " + time.millis());
-              return loop.delay(100)
-                  .thenRun(
-                      () -> {
-                        throw REFUSED;
-                      });
-            });
+        loop.coalescing(() -> {
+          events.add("begins at " + time.millis());
+          return loop.delay(100)
+              .thenRun(() -> {
+                throw REFUSED;
+              });
+        });
     trigger.run();
     time.runFor(10);
     trigger.run();
@@ -100,15 +97,12 @@ class ControlLoopTest {
   void aSequenceGoesOnAfterAFailedOperation() {
     Sequence sequence = new Sequence(loop);
     CompletableFuture<Void> first =
-        loop.submit(
-            () ->
-                sequence.run(
-                    () ->
-                        loop.delay(100)
-                            .thenRun(
-                                () -> {
-                                  throw REFUSED;
-                                })));
+        loop.submit(() ->
+            sequence.run(() ->
+                loop.delay(100)
+                    .thenRun(() -> {
+                      throw REFUSED;
+                    })));
     CompletableFuture<Long> second =
         loop.submit(() -> sequence.run(() -> loop.delay(10).thenApply(done -> time.millis())));
 
@@ -119,13 +113,12 @@ class ControlLoopTest {
   @Test
   void recoverDoesNotHandleUnexpectedExceptions() {
     CompletableFuture<String> result =
-        loop.submit(
-            () ->
-                Futures.recover(
-                    () -> {
-                      throw new IllegalStateException("bug");
-                    },
-                    error -> "recovered"));
+        loop.submit(() ->
+            Futures.recover(
+                () -> {
+                  throw new IllegalStateException("bug");
+                },
+                error -> "recovered"));
 
     assertThatThrownBy(() -> finish(result)).hasMessage("bug");
   }

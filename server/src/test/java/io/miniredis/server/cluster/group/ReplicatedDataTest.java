@@ -59,12 +59,11 @@ class ReplicatedDataTest {
     ByteBuffer stored = ByteBuffer.wrap(entry.toBytes());
 
     for (int reloads = 0; reloads < 2; reloads++) {
-      data.reload(
-          () -> {
-            for (int i = 0; i < 65536; i++) {
-              data.entry(stored);
-            }
-          });
+      data.reload(() -> {
+        for (int i = 0; i < 65536; i++) {
+          data.entry(stored);
+        }
+      });
       assertThat(data.needsSnapshot(false)).isFalse();
     }
 

@@ -18,12 +18,11 @@ class DiskSpaceTest {
   private static final int VALUE_BYTES = 60_000;
 
   private static void onSmallDisks(Consumer<Simulation> script) {
-    Scenario.play(
-        simulation -> {
-          simulation.members().forEach(node -> node.storage.space.resize(DISK_BYTES));
-          simulation.runFor(1100);
-          script.accept(simulation);
-        });
+    Scenario.play(simulation -> {
+      simulation.members().forEach(node -> node.storage.space.resize(DISK_BYTES));
+      simulation.runFor(1100);
+      script.accept(simulation);
+    });
   }
 
   /** A value that does not compress. */
@@ -72,172 +71,163 @@ class DiskSpaceTest {
 
   @Test
   void overwritesContinueOnSmallDisksBecauseTheLogIsCompactedEarly() {
-    onSmallDisks(
-        simulation -> {
-          simulation.expectError("Alarm disk-full"); // of a follower whose snapshot is slow
-          overwrite(simulation, DISK_BYTES, VALUE_BYTES);
-          overwrite(simulation, DISK_BYTES / 2, 400_000);
-          awaitWrites(simulation);
+    onSmallDisks(simulation -> {
+      simulation.expectError("Alarm disk-full"); // of a follower whose snapshot is slow
+      overwrite(simulation, DISK_BYTES, VALUE_BYTES);
+      overwrite(simulation, DISK_BYTES / 2, 400_000);
+      awaitWrites(simulation);
 
-          assertThatAllSnapshotsFitted(simulation);
-          assertThat(simulation.leader().server().log().diskSpace().free()).isPositive();
-        });
+      assertThatAllSnapshotsFitted(simulation);
+      assertThat(simulation.leader().server().log().diskSpace().free()).isPositive();
+    });
   }
 
   @Test
   void fullDisksRefuseOnlyWhatAddsDataAlsoAfterARestart() {
-    onSmallDisks(
-        simulation -> {
-          assertThat(simulation.leader().call("Q.PUT jobs a")).doesNotStartWith("-");
-          int count = growUntilRefused(simulation);
-          simulation.members().forEach(SimulatedNode::crash);
-          simulation.members().forEach(SimulatedNode::start);
-          simulation.awaitReady();
-          SimulatedNode leader = simulation.leader();
+    onSmallDisks(simulation -> {
+      assertThat(simulation.leader().call("Q.PUT jobs a")).doesNotStartWith("-");
+      int count = growUntilRefused(simulation);
+      simulation.members().forEach(SimulatedNode::crash);
+      simulation.members().forEach(SimulatedNode::start);
+      simulation.awaitReady();
+      SimulatedNode leader = simulation.leader();
 
-          assertThat(leader.call("SET new v")).isEqualTo(FULL);
-          assertThat(leader.call("Q.PUT jobs b")).isEqualTo(FULL);
-          assertThat(leader.call("MULTI", "DEL key0", "SET new v", "EXEC"))
-              .startsWith("-EXECABORT");
-          assertThat(leader.call("EVAL redis.call('SET','new','v') 0")).startsWith(FULL);
-          assertThat(simulation.follower().call("STRLEN key0")).isEqualTo(":" + VALUE_BYTES);
-          assertThat(leader.call("MULTI", "DEL key0", "EXEC")).doesNotStartWith("-");
-          assertThat(leader.call("EVAL redis.call('DEL','key1') 0")).doesNotStartWith("-");
-          assertThat(leader.call("Q.GET jobs")).contains("a").doesNotStartWith("-");
-          for (int i = 2; i < count; i++) {
-            assertThat(leader.call("PEXPIRE key" + i + " 100")).isEqualTo(":1");
-          }
-          awaitWrites(simulation);
-          assertThatAllSnapshotsFitted(simulation);
-        });
+      assertThat(leader.call("SET new v")).isEqualTo(FULL);
+      assertThat(leader.call("Q.PUT jobs b")).isEqualTo(FULL);
+      assertThat(leader.call("MULTI", "DEL key0", "SET new v", "EXEC")).startsWith("-EXECABORT");
+      assertThat(leader.call("EVAL redis.call('SET','new','v') 0")).startsWith(FULL);
+      assertThat(simulation.follower().call("STRLEN key0")).isEqualTo(":" + VALUE_BYTES);
+      assertThat(leader.call("MULTI", "DEL key0", "EXEC")).doesNotStartWith("-");
+      assertThat(leader.call("EVAL redis.call('DEL','key1') 0")).doesNotStartWith("-");
+      assertThat(leader.call("Q.GET jobs")).contains("a").doesNotStartWith("-");
+      for (int i = 2; i < count; i++) {
+        assertThat(leader.call("PEXPIRE key" + i + " 100")).isEqualTo(":1");
+      }
+      awaitWrites(simulation);
+      assertThatAllSnapshotsFitted(simulation);
+    });
   }
 
   @Test
   void aFloodOfDeletionsWaitsForSnapshots() {
-    onSmallDisks(
-        simulation -> {
-          String padding = " " + "absent".repeat(VALUE_BYTES / 6);
-          for (int i = 0; i < DISK_BYTES / VALUE_BYTES; i++) {
-            assertThat(simulation.leader().call("SET small" + i + " v")).isEqualTo(OK);
-          }
-          growUntilRefused(simulation);
+    onSmallDisks(simulation -> {
+      String padding = " " + "absent".repeat(VALUE_BYTES / 6);
+      for (int i = 0; i < DISK_BYTES / VALUE_BYTES; i++) {
+        assertThat(simulation.leader().call("SET small" + i + " v")).isEqualTo(OK);
+      }
+      growUntilRefused(simulation);
 
-          for (int i = 0; i < DISK_BYTES / VALUE_BYTES; i++) {
-            assertThat(simulation.leader().call("DEL small" + i + padding)).isEqualTo(":1");
-          }
+      for (int i = 0; i < DISK_BYTES / VALUE_BYTES; i++) {
+        assertThat(simulation.leader().call("DEL small" + i + padding)).isEqualTo(":1");
+      }
 
-          // The leader keeps room on a majority, so it does not wait for its slowest follower.
-          assertThat(simulation.members())
-              .filteredOn(node -> node.storage.space.failedSnapshots > 0)
-              .hasSizeLessThan(2)
-              .doesNotContain(simulation.leader());
-          assertThat(simulation.leader().server().log().diskSpace().free()).isPositive();
-        });
+      // The leader keeps room on a majority, so it does not wait for its slowest follower.
+      assertThat(simulation.members())
+          .filteredOn(node -> node.storage.space.failedSnapshots > 0)
+          .hasSizeLessThan(2)
+          .doesNotContain(simulation.leader());
+      assertThat(simulation.leader().server().log().diskSpace().free()).isPositive();
+    });
   }
 
   @Test
   void aWriteThatCannotFitIsRefusedAsAWhole() {
-    onSmallDisks(
-        simulation -> {
-          SimulatedNode leader = simulation.leader();
-          String set = "SET large " + value(simulation, 900_000);
+    onSmallDisks(simulation -> {
+      SimulatedNode leader = simulation.leader();
+      String set = "SET large " + value(simulation, 900_000);
 
-          assertThat(leader.call(set + "x".repeat(900_000))).isEqualTo("-" + DiskQuota.TOO_LARGE);
-          assertThat(leader.call("MULTI", set, set, "EXEC")).contains(DiskQuota.TOO_LARGE);
-          assertThat(leader.call("SETRANGE large 2000000 x")).isEqualTo("-" + DiskQuota.TOO_LARGE);
-          assertThat(leader.call("EXISTS large")).isEqualTo(":0");
-          assertThat(leader.call(set)).isEqualTo(OK);
-        });
+      assertThat(leader.call(set + "x".repeat(900_000))).isEqualTo("-" + DiskQuota.TOO_LARGE);
+      assertThat(leader.call("MULTI", set, set, "EXEC")).contains(DiskQuota.TOO_LARGE);
+      assertThat(leader.call("SETRANGE large 2000000 x")).isEqualTo("-" + DiskQuota.TOO_LARGE);
+      assertThat(leader.call("EXISTS large")).isEqualTo(":0");
+      assertThat(leader.call(set)).isEqualTo(OK);
+    });
   }
 
   @Test
   void anotherMemberTakesOverWhenTheLeadersDiskIsFull() {
-    Scenario.play(
-        simulation -> {
-          simulation.expectError("Alarm disk-full");
-          SimulatedNode full = simulation.leader();
-          full.storage.fillDisk();
-          simulation.runUntil(
-              "another member leads",
-              () -> simulation.members().stream().anyMatch(node -> node != full && node.leads()));
-          simulation.awaitReady();
-          assertThat(hasAlarm(full)).isTrue();
+    Scenario.play(simulation -> {
+      simulation.expectError("Alarm disk-full");
+      SimulatedNode full = simulation.leader();
+      full.storage.fillDisk();
+      simulation.runUntil(
+          "another member leads",
+          () -> simulation.members().stream().anyMatch(node -> node != full && node.leads()));
+      simulation.awaitReady();
+      assertThat(hasAlarm(full)).isTrue();
 
-          overwrite(simulation, 2 * SimulatedSpace.RESERVE, VALUE_BYTES);
-          full.storage.space.free();
+      overwrite(simulation, 2 * SimulatedSpace.RESERVE, VALUE_BYTES);
+      full.storage.space.free();
 
-          awaitWrites(simulation);
-        });
+      awaitWrites(simulation);
+    });
   }
 
   @Test
   void aLeaderHandsOverForAWriteThatFitsOnlyOnTheOthers() {
-    Scenario.play(
-        simulation -> {
-          simulation.expectError("Alarm disk-full");
-          SimulatedNode small = simulation.leader();
-          small.storage.space.resize(DISK_BYTES);
-          simulation.runFor(1100);
-          String set = "SET large " + value(simulation, 2_400_000);
+    Scenario.play(simulation -> {
+      simulation.expectError("Alarm disk-full");
+      SimulatedNode small = simulation.leader();
+      small.storage.space.resize(DISK_BYTES);
+      simulation.runFor(1100);
+      String set = "SET large " + value(simulation, 2_400_000);
 
-          assertThat(small.call(set)).doesNotStartWith("-OOM");
+      assertThat(small.call(set)).doesNotStartWith("-OOM");
 
-          simulation.runUntil(
-              "another member leads",
-              () -> simulation.members().stream().anyMatch(node -> node != small && node.leads()));
-          assertThat(simulation.leader().call(set)).isEqualTo(OK);
-          assertThat(simulation.leader().call("DEL large")).isEqualTo(":1");
-          awaitWrites(simulation);
-        });
+      simulation.runUntil(
+          "another member leads",
+          () -> simulation.members().stream().anyMatch(node -> node != small && node.leads()));
+      assertThat(simulation.leader().call(set)).isEqualTo(OK);
+      assertThat(simulation.leader().call("DEL large")).isEqualTo(":1");
+      awaitWrites(simulation);
+    });
   }
 
   @Test
   void aSmallFollowerCatchesUpWhenTheDataFitsAgain() {
-    Scenario.play(
-        simulation -> {
-          simulation.expectError("Alarm disk-full");
-          SimulatedNode small = simulation.follower();
-          small.storage.space.resize(DISK_BYTES);
-          String value = value(simulation, VALUE_BYTES);
-          for (int i = 0; i < DISK_BYTES / VALUE_BYTES; i++) {
-            assertThat(simulation.leader().call("SET key" + i + " " + value)).isEqualTo(OK);
-            simulation.runFor(20);
-          }
-          simulation.runUntil("it has the alarm", () -> hasAlarm(small));
+    Scenario.play(simulation -> {
+      simulation.expectError("Alarm disk-full");
+      SimulatedNode small = simulation.follower();
+      small.storage.space.resize(DISK_BYTES);
+      String value = value(simulation, VALUE_BYTES);
+      for (int i = 0; i < DISK_BYTES / VALUE_BYTES; i++) {
+        assertThat(simulation.leader().call("SET key" + i + " " + value)).isEqualTo(OK);
+        simulation.runFor(20);
+      }
+      simulation.runUntil("it has the alarm", () -> hasAlarm(small));
 
-          assertThat(simulation.leader().call("FLUSHALL")).isEqualTo(OK);
+      assertThat(simulation.leader().call("FLUSHALL")).isEqualTo(OK);
 
-          awaitWrites(simulation);
-        });
+      awaitWrites(simulation);
+    });
   }
 
   @Test
   void withoutRoomForASnapshotDeletionsUseUpTheReserveAndThenOnlyReadsWork() {
-    Scenario.play(
-        simulation -> {
-          simulation.expectError("Alarm disk-full");
-          String value = value(simulation, VALUE_BYTES);
-          int count = 3 * SimulatedSpace.RESERVE / 2 / VALUE_BYTES;
-          for (int i = 0; i < count; i++) {
-            assertThat(simulation.leader().call("MSET small" + i + " v key" + i + " " + value))
-                .isEqualTo(OK);
-          }
-          simulation.members().forEach(node -> node.storage.fillDisk());
-          simulation.runFor(3000);
-          SimulatedNode leader = simulation.leader();
-          assertThat(leader.call("PEXPIRE key0 10000")).isEqualTo(":1");
+    Scenario.play(simulation -> {
+      simulation.expectError("Alarm disk-full");
+      String value = value(simulation, VALUE_BYTES);
+      int count = 3 * SimulatedSpace.RESERVE / 2 / VALUE_BYTES;
+      for (int i = 0; i < count; i++) {
+        assertThat(simulation.leader().call("MSET small" + i + " v key" + i + " " + value))
+            .isEqualTo(OK);
+      }
+      simulation.members().forEach(node -> node.storage.fillDisk());
+      simulation.runFor(3000);
+      SimulatedNode leader = simulation.leader();
+      assertThat(leader.call("PEXPIRE key0 10000")).isEqualTo(":1");
 
-          String reply = ":1";
-          for (int i = 0; i < count && reply.equals(":1"); i++) {
-            reply = leader.call("DEL small" + i + " " + value);
-          }
-          simulation.runFor(10_000);
+      String reply = ":1";
+      for (int i = 0; i < count && reply.equals(":1"); i++) {
+        reply = leader.call("DEL small" + i + " " + value);
+      }
+      simulation.runFor(10_000);
 
-          assertThat(reply).startsWith("-MISCONF The disks of the group have no space left");
-          assertThat(leader.call("EXISTS key0 key1")).isEqualTo(":1");
-          assertThat(leader.call("INFO stats")).contains("expired_keys:0");
-          simulation.members().forEach(node -> node.storage.space.free());
-          awaitWrites(simulation);
-        });
+      assertThat(reply).startsWith("-MISCONF The disks of the group have no space left");
+      assertThat(leader.call("EXISTS key0 key1")).isEqualTo(":1");
+      assertThat(leader.call("INFO stats")).contains("expired_keys:0");
+      simulation.members().forEach(node -> node.storage.space.free());
+      awaitWrites(simulation);
+    });
   }
 }

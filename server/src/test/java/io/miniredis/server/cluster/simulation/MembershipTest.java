@@ -118,11 +118,10 @@ class MembershipTest {
           CompletableFuture<Void> reply =
               cluster
                   .loop()
-                  .submit(
-                      () -> {
-                        cluster.heartbeats().learn(ClusterMetadata.of(news));
-                        return cluster.membership().forget(node.address.endpoint());
-                      });
+                  .submit(() -> {
+                    cluster.heartbeats().learn(ClusterMetadata.of(news));
+                    return cluster.membership().forget(node.address.endpoint());
+                  });
           simulation.runUntil("FORGET is answered", reply::isDone);
 
           assertThat(reply).isCompletedExceptionally();

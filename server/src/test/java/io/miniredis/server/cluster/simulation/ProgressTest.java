@@ -30,13 +30,12 @@ class ProgressTest {
   }
 
   private static void playInOneTerm(Consumer<Simulation> script) {
-    play(
-        simulation -> {
-          long term = simulation.leader().group.term();
-          script.accept(simulation);
-          simulation.runFor(5L * TIMEOUT);
-          assertThat(simulation.leader().group.term()).isEqualTo(term);
-        });
+    play(simulation -> {
+      long term = simulation.leader().group.term();
+      script.accept(simulation);
+      simulation.runFor(5L * TIMEOUT);
+      assertThat(simulation.leader().group.term()).isEqualTo(term);
+    });
   }
 
   private static Progress progress(Simulation simulation) {
@@ -50,15 +49,14 @@ class ProgressTest {
   @ParameterizedTest
   @FieldSource("io.miniredis.server.cluster.simulation.Progress#OF_LEADER")
   void eachOfSeveralFaultyLeadersInARowIsReplaced(Kind fault) {
-    play(
-        simulation -> {
-          for (int i = 0; i < 4; i++) {
-            progress(simulation).requireReplacementOfLeader(fault);
-            simulation.awaitReady();
-            simulation.runFor(2000);
-          }
-          assertThat(simulation.leader().call("CLUSTER VERIFY")).isEqualTo("+OK");
-        });
+    play(simulation -> {
+      for (int i = 0; i < 4; i++) {
+        progress(simulation).requireReplacementOfLeader(fault);
+        simulation.awaitReady();
+        simulation.runFor(2000);
+      }
+      assertThat(simulation.leader().call("CLUSTER VERIFY")).isEqualTo("+OK");
+    });
   }
 
   @ParameterizedTest
@@ -82,189 +80,176 @@ class ProgressTest {
 
   @Test
   void commandsThatEndWithinTheTimeoutCauseNoElection() {
-    playInOneTerm(
-        simulation -> {
-          for (int i = 0; i < 5; i++) {
-            Runnable thaw = simulation.leader().freeze();
-            simulation.runFor(TIMEOUT - 200);
-            thaw.run();
-            assertThat(simulation.leader().call("SET key value")).isEqualTo("+OK");
-          }
-        });
+    playInOneTerm(simulation -> {
+      for (int i = 0; i < 5; i++) {
+        Runnable thaw = simulation.leader().freeze();
+        simulation.runFor(TIMEOUT - 200);
+        thaw.run();
+        assertThat(simulation.leader().call("SET key value")).isEqualTo("+OK");
+      }
+    });
   }
 
   @ParameterizedTest
   @EnumSource(names = {"FULL_DISKS", "STALLED_DISK"})
   void diskFaultsOnAllFollowersCauseNoElection(Kind fault) {
-    playInOneTerm(
-        simulation -> {
-          followers(simulation).forEach(node -> new Faults(simulation).inject(fault, node, 60_000));
-          simulation.leader().connect().begin(LARGE_WRITE);
-          simulation.runFor(3L * TIMEOUT);
-          assertThat(simulation.counts).doesNotContainKey("resignations");
-        });
+    playInOneTerm(simulation -> {
+      followers(simulation).forEach(node -> new Faults(simulation).inject(fault, node, 60_000));
+      simulation.leader().connect().begin(LARGE_WRITE);
+      simulation.runFor(3L * TIMEOUT);
+      assertThat(simulation.counts).doesNotContainKey("resignations");
+    });
   }
 
   @Test
   void anOverdueScriptThatDoesNotEndCostsTheLeadershipASecondLater() {
-    play(
-        simulation -> {
-          simulation.expectError("a script has not ended");
-          SimulatedNode leader = simulation.leader();
-          long start = simulation.now();
-          leader.freeze();
-          leader.server().engine().busy().begin(BusyScript.Kind.SCRIPT);
+    play(simulation -> {
+      simulation.expectError("a script has not ended");
+      SimulatedNode leader = simulation.leader();
+      long start = simulation.now();
+      leader.freeze();
+      leader.server().engine().busy().begin(BusyScript.Kind.SCRIPT);
 
-          simulation.runUntil("it resigns", () -> !leader.server().log().isLeader());
+      simulation.runUntil("it resigns", () -> !leader.server().log().isLeader());
 
-          assertThat(simulation.now() - start).isBetween(TIMEOUT + 1000L, TIMEOUT + 1500L);
-        });
+      assertThat(simulation.now() - start).isBetween(TIMEOUT + 1000L, TIMEOUT + 1500L);
+    });
   }
 
   @Test
   void aFirewallBetweenAllMembersCausesNoElection() {
-    playInOneTerm(
-        simulation ->
-            simulation
-                .members()
-                .forEach(node -> simulation.network.blockedPorts.add(node.address)));
+    playInOneTerm(simulation ->
+        simulation.members().forEach(node -> simulation.network.blockedPorts.add(node.address)));
   }
 
   @Test
   void afterAFailedRelayAMemberIsUnreadyUntilItsProbePasses() {
-    play(
-        simulation -> {
-          SimulatedNode leader = simulation.leader();
-          SimulatedNode follower = simulation.follower();
-          leader.call("CONFIG SET cluster-progress-timeout 60000");
-          simulation.network.blockedPorts.add(leader.address);
-          simulation.runFor(5000);
-          assertThat(follower.whyNotReady()).isNull();
+    play(simulation -> {
+      SimulatedNode leader = simulation.leader();
+      SimulatedNode follower = simulation.follower();
+      leader.call("CONFIG SET cluster-progress-timeout 60000");
+      simulation.network.blockedPorts.add(leader.address);
+      simulation.runFor(5000);
+      assertThat(follower.whyNotReady()).isNull();
 
-          follower.server().cluster().reachability().relayFailed(leader.address, "refused");
-          simulation.runFor(20_000);
-          assertThat(follower.whyNotReady()).contains("cannot connect to the master");
+      follower.server().cluster().reachability().relayFailed(leader.address, "refused");
+      simulation.runFor(20_000);
+      assertThat(follower.whyNotReady()).contains("cannot connect to the master");
 
-          simulation.network.blockedPorts.clear();
-          simulation.runFor(2500);
-          assertThat(follower.whyNotReady()).isNull();
-        });
+      simulation.network.blockedPorts.clear();
+      simulation.runFor(2500);
+      assertThat(follower.whyNotReady()).isNull();
+    });
   }
 
   @Test
   void followersThatAreOutOfLocalPortsBecomeUnreadyAndKeepTheirLeader() {
-    play(
-        simulation -> {
-          SimulatedNode leader = simulation.leader();
-          SimulatedNode follower = simulation.follower();
-          long term = leader.group.term();
-          simulation
-              .followers(leader.group)
-              .forEach(node -> simulation.network.outOfPorts.add(node.address));
-          follower.server().cluster().reachability().relayFailed(leader.address, "no free port");
-          simulation.runFor(30_000);
-          assertThat(leader.group.term()).isEqualTo(term);
-          assertThat(follower.whyNotReady()).contains("cannot open connections: no free port");
+    play(simulation -> {
+      SimulatedNode leader = simulation.leader();
+      SimulatedNode follower = simulation.follower();
+      long term = leader.group.term();
+      simulation
+          .followers(leader.group)
+          .forEach(node -> simulation.network.outOfPorts.add(node.address));
+      follower.server().cluster().reachability().relayFailed(leader.address, "no free port");
+      simulation.runFor(30_000);
+      assertThat(leader.group.term()).isEqualTo(term);
+      assertThat(follower.whyNotReady()).contains("cannot open connections: no free port");
 
-          simulation.network.outOfPorts.clear();
-          simulation.runFor(2500);
-          assertThat(follower.whyNotReady()).isNull();
-        });
+      simulation.network.outOfPorts.clear();
+      simulation.runFor(2500);
+      assertThat(follower.whyNotReady()).isNull();
+    });
   }
 
   @Test
   void onlyTheLeaderIsReportedUnhealthyWhenItCommitsNothing() {
-    play(
-        simulation -> {
-          SimulatedNode leader = simulation.leader();
-          leader.call("CONFIG SET cluster-progress-timeout 60000");
-          simulation.network.wrongMtu.add(leader.address);
-          leader.connect().begin(LARGE_WRITE);
-          simulation.runFor(10_000);
+    play(simulation -> {
+      SimulatedNode leader = simulation.leader();
+      leader.call("CONFIG SET cluster-progress-timeout 60000");
+      simulation.network.wrongMtu.add(leader.address);
+      leader.connect().begin(LARGE_WRITE);
+      simulation.runFor(10_000);
 
-          assertThat(leader.whyNotReady()).contains("nothing has been committed");
-          assertThat(leader.call("CLUSTER MEMBERS")).containsOnlyOnce("no-progress");
-          assertThat(leader.server().cluster().health().details().values())
-              .filteredOn(field -> field.startsWith("healthy=0"))
-              .singleElement()
-              .asString()
-              .endsWith(leader.address.endpoint());
-        });
+      assertThat(leader.whyNotReady()).contains("nothing has been committed");
+      assertThat(leader.call("CLUSTER MEMBERS")).containsOnlyOnce("no-progress");
+      assertThat(leader.server().cluster().health().details().values())
+          .filteredOn(field -> field.startsWith("healthy=0"))
+          .singleElement()
+          .asString()
+          .endsWith(leader.address.endpoint());
+    });
   }
 
   @Test
   void withoutASuccessorTheLeaderReturnsAndWaitsLongerEachTime() {
-    play(
-        simulation -> {
-          simulation.expectError("Alarm stalled");
-          SimulatedNode leader = simulation.leader();
-          followers(simulation).forEach(node -> node.call("CONFIG SET replica-priority 0"));
-          for (long patience = TIMEOUT; patience <= 4 * TIMEOUT; patience *= 2) {
-            long start = simulation.now();
-            Runnable thaw = leader.freeze();
-            simulation.runUntil("it resigns", () -> !leader.server().log().isLeader());
-            assertThat(simulation.now() - start).isBetween(patience, patience + 1000);
-            thaw.run();
-            simulation.runFor(3000);
-            assertThat(leader.leads()).isFalse();
-            simulation.awaitReady();
-            assertThat(leader.call("SET key value")).isEqualTo("+OK");
-          }
-        });
+    play(simulation -> {
+      simulation.expectError("Alarm stalled");
+      SimulatedNode leader = simulation.leader();
+      followers(simulation).forEach(node -> node.call("CONFIG SET replica-priority 0"));
+      for (long patience = TIMEOUT; patience <= 4 * TIMEOUT; patience *= 2) {
+        long start = simulation.now();
+        Runnable thaw = leader.freeze();
+        simulation.runUntil("it resigns", () -> !leader.server().log().isLeader());
+        assertThat(simulation.now() - start).isBetween(patience, patience + 1000);
+        thaw.run();
+        simulation.runFor(3000);
+        assertThat(leader.leads()).isFalse();
+        simulation.awaitReady();
+        assertThat(leader.call("SET key value")).isEqualTo("+OK");
+      }
+    });
   }
 
   @Test
   void aFrozenFollowerPassesOnTheEntriesThatItAloneHolds() {
-    play(
-        simulation -> {
-          simulation.expectError("Alarm stalled");
-          SimulatedNode frozen = followers(simulation).getFirst();
-          SimulatedNode behind = followers(simulation).getLast();
-          frozen.freeze();
-          Runnable heal = simulation.isolate(behind);
-          assertThat(simulation.leader().call("SET key value")).isEqualTo("+OK");
-          simulation.leader().crash();
-          heal.run();
+    play(simulation -> {
+      simulation.expectError("Alarm stalled");
+      SimulatedNode frozen = followers(simulation).getFirst();
+      SimulatedNode behind = followers(simulation).getLast();
+      frozen.freeze();
+      Runnable heal = simulation.isolate(behind);
+      assertThat(simulation.leader().call("SET key value")).isEqualTo("+OK");
+      simulation.leader().crash();
+      heal.run();
 
-          simulation.runFor(8000);
-          assertThat(behind.call("APPEND key s")).isEqualTo(":6");
-        });
+      simulation.runFor(8000);
+      assertThat(behind.call("APPEND key s")).isEqualTo(":6");
+    });
   }
 
   @ParameterizedTest
   @EnumSource(names = {"FROZEN_LOOPS", "WRONG_MTU"})
   void aForcedFailoverNeedsNoHelpFromTheLeader(Kind fault) {
-    play(
-        simulation -> {
-          SimulatedNode leader = simulation.leader();
-          SimulatedNode successor = simulation.follower();
-          leader.call("CONFIG SET cluster-progress-timeout 600000");
-          new Faults(simulation).inject(fault, leader, 600_000);
-          leader.connect().begin(LARGE_WRITE);
-          simulation.runFor(6000);
+    play(simulation -> {
+      SimulatedNode leader = simulation.leader();
+      SimulatedNode successor = simulation.follower();
+      leader.call("CONFIG SET cluster-progress-timeout 600000");
+      new Faults(simulation).inject(fault, leader, 600_000);
+      leader.connect().begin(LARGE_WRITE);
+      simulation.runFor(6000);
 
-          assertThat(successor.call("CLUSTER FAILOVER FORCE")).isEqualTo("+OK");
-          assertThat(successor.call("SET key value")).isEqualTo("+OK");
-        });
+      assertThat(successor.call("CLUSTER FAILOVER FORCE")).isEqualTo("+OK");
+      assertThat(successor.call("SET key value")).isEqualTo("+OK");
+    });
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"ACL SETUSER app on >secret", "CONFIG SET timeout 600", "CLUSTER VERIFY"})
   void aCommandThatTheGroupHasRunIsNotAnsweredWithBusy(String command) {
-    play(
-        simulation -> {
-          SimulatedNode follower = simulation.follower();
-          BusyScript script = follower.server().engine().busy();
-          simulation.leader().pause();
-          List<String> replies = follower.connect().begin(command);
-          simulation.runFor(100);
-          script.markBusy(null);
-          simulation.leader().resume();
-          simulation.runFor(1000);
-          script.end();
+    play(simulation -> {
+      SimulatedNode follower = simulation.follower();
+      BusyScript script = follower.server().engine().busy();
+      simulation.leader().pause();
+      List<String> replies = follower.connect().begin(command);
+      simulation.runFor(100);
+      script.markBusy(null);
+      simulation.leader().resume();
+      simulation.runFor(1000);
+      script.end();
 
-          simulation.runUntil("it is answered", () -> !replies.isEmpty());
-          assertThat(replies).containsExactly("+OK");
-        });
+      simulation.runUntil("it is answered", () -> !replies.isEmpty());
+      assertThat(replies).containsExactly("+OK");
+    });
   }
 }

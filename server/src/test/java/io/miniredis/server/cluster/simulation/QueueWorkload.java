@@ -638,11 +638,10 @@ final class QueueWorkload {
   private void verifySchedule() {
     if (hasSchedule) {
       int before = ticks;
-      simulation.awaitNo(
-          () -> {
-            String backlog = backlog();
-            return ticks > before + 1 ? null : "the schedule adds no jobs; " + backlog;
-          });
+      simulation.awaitNo(() -> {
+        String backlog = backlog();
+        return ticks > before + 1 ? null : "the schedule adds no jobs; " + backlog;
+      });
     }
     String removed = call("Q.UNREPEAT " + parts + " clock");
     simulation.require(

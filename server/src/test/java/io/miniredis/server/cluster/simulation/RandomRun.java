@@ -164,17 +164,16 @@ final class RandomRun {
   }
 
   private void disturb() {
-    simulation.onCriticalMoment(
-        (node, rarity) -> {
-          burst();
-          if (simulation.oneIn(rarity)) {
-            soon(
-                15,
-                () ->
-                    faults.inject(
-                        simulation.oneIn(3) ? Faults.Kind.CRASH : simulation.anyOf(kinds), node));
-          }
-        });
+    simulation.onCriticalMoment((node, rarity) -> {
+      burst();
+      if (simulation.oneIn(rarity)) {
+        soon(
+            15,
+            () ->
+                faults.inject(
+                    simulation.oneIn(3) ? Faults.Kind.CRASH : simulation.anyOf(kinds), node));
+      }
+    });
     simulation.onProposal(this::beforeProposal);
     simulation.groups.forEach(this::disturbStart);
     if (simulation.oneIn(4)) {

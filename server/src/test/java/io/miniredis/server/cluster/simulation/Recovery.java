@@ -113,13 +113,12 @@ final class Recovery {
 
   private void awaitHealthy() {
     simulation.awaitReady();
-    simulation.awaitNo(
-        () ->
-            simulation.members().stream()
-                .filter(this::seesUnhealthyMembers)
-                .map(node -> node + " reports unhealthy members")
-                .findFirst()
-                .orElse(null));
+    simulation.awaitNo(() ->
+        simulation.members().stream()
+            .filter(this::seesUnhealthyMembers)
+            .map(node -> node + " reports unhealthy members")
+            .findFirst()
+            .orElse(null));
   }
 
   private boolean seesUnhealthyMembers(SimulatedNode node) {

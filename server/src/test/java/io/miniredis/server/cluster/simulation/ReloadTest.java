@@ -40,136 +40,128 @@ class ReloadTest {
 
   @Test
   void aDeposedLeaderReloadsWithoutWaitingForAnElection() {
-    Scenario.play(
-        simulation -> {
-          SimulatedNode leader = simulation.leader();
-          simulation.followers(leader.group).forEach(SimulatedNode::crash);
-          deposeWithAnUncommittedWrite(simulation, leader);
-          simulation.runFor(500);
-          assertThat(simulation.counts).containsEntry("reloads", 1L);
-        });
+    Scenario.play(simulation -> {
+      SimulatedNode leader = simulation.leader();
+      simulation.followers(leader.group).forEach(SimulatedNode::crash);
+      deposeWithAnUncommittedWrite(simulation, leader);
+      simulation.runFor(500);
+      assertThat(simulation.counts).containsEntry("reloads", 1L);
+    });
   }
 
   @Test
   void aLeaderThatLosesAWriteButNotItsTermHandsOver() {
-    Scenario.play(
-        simulation -> {
-          SimulatedNode leader = simulation.leader();
-          List<SimulatedNode> followers = begin(simulation);
-          leader.server().log().refuseProposal(true);
-          deposeWithAnUncommittedWrite(simulation, leader);
+    Scenario.play(simulation -> {
+      SimulatedNode leader = simulation.leader();
+      List<SimulatedNode> followers = begin(simulation);
+      leader.server().log().refuseProposal(true);
+      deposeWithAnUncommittedWrite(simulation, leader);
 
-          assertThat(millisUntilOneLeads(simulation, followers)).isLessThan(500);
-          assertThat(simulation.leader().call("GET key")).isEqualTo("old");
-        });
+      assertThat(millisUntilOneLeads(simulation, followers)).isLessThan(500);
+      assertThat(simulation.leader().call("GET key")).isEqualTo("old");
+    });
   }
 
   @Test
   void aLoadingMemberPassesOnItsEntriesAndCountsForTheMajority() {
-    Scenario.play(
-        simulation -> {
-          SimulatedNode leader = simulation.leader();
-          List<SimulatedNode> followers = begin(simulation);
-          followers.getLast().crash();
-          Runnable heal = simulation.isolate(leader);
-          deposeWithAnUncommittedWrite(simulation, leader);
-          heal.run();
+    Scenario.play(simulation -> {
+      SimulatedNode leader = simulation.leader();
+      List<SimulatedNode> followers = begin(simulation);
+      followers.getLast().crash();
+      Runnable heal = simulation.isolate(leader);
+      deposeWithAnUncommittedWrite(simulation, leader);
+      heal.run();
 
-          assertThat(millisUntilOneLeads(simulation, followers)).isLessThan(7000);
-          assertThat(followers.getFirst().call("APPEND key s", "GET key")).isEqualTo("news");
-        });
+      assertThat(millisUntilOneLeads(simulation, followers)).isLessThan(7000);
+      assertThat(followers.getFirst().call("APPEND key s", "GET key")).isEqualTo("news");
+    });
   }
 
   @Test
   void aMemberThatStillReplaysItsLogAfterARestartIsNotElected() {
-    Scenario.play(
-        simulation -> {
-          List<SimulatedNode> followers = begin(simulation);
-          SimulatedNode restarted = followers.getFirst();
-          restarted.crash();
-          restarted.start();
-          restarted.server().log().applier.hold(true);
-          simulation.runFor(1500);
-          simulation.leader().crash();
-          restarted.server().log().campaign();
+    Scenario.play(simulation -> {
+      List<SimulatedNode> followers = begin(simulation);
+      SimulatedNode restarted = followers.getFirst();
+      restarted.crash();
+      restarted.start();
+      restarted.server().log().applier.hold(true);
+      simulation.runFor(1500);
+      simulation.leader().crash();
+      restarted.server().log().campaign();
 
-          assertThat(millisUntilOneLeads(simulation, followers)).isLessThan(2000);
-        });
+      assertThat(millisUntilOneLeads(simulation, followers)).isLessThan(2000);
+    });
   }
 
   @Test
   void aHandoverPrefersAMemberThatHasFinishedItsStart() {
-    Scenario.play(
-        simulation -> {
-          List<SimulatedNode> followers = begin(simulation);
-          SimulatedNode starting = followers.getFirst();
-          starting.crash();
-          simulation.network.muted.add(starting.address); // it has the same offset, but cannot know
-          starting.start();
-          simulation.runFor(2500);
+    Scenario.play(simulation -> {
+      List<SimulatedNode> followers = begin(simulation);
+      SimulatedNode starting = followers.getFirst();
+      starting.crash();
+      simulation.network.muted.add(starting.address); // it has the same offset, but cannot know
+      starting.start();
+      simulation.runFor(2500);
 
-          assertThat(simulation.leader().server().cluster().heartbeats().mostCurrentReplica())
-              .contains(followers.getLast().address);
-        });
+      assertThat(simulation.leader().server().cluster().heartbeats().mostCurrentReplica())
+          .contains(followers.getLast().address);
+    });
   }
 
   @Test
   void aRestartedGroupNeverClaimsToLackAQuorumWhileItsLeaderReplaysItsLog() {
-    Scenario.play(
-        simulation -> {
-          List<SimulatedNode> all = new ArrayList<>(begin(simulation));
-          all.add(simulation.leader());
-          all.forEach(SimulatedNode::crash);
-          all.forEach(SimulatedNode::start);
-          all.forEach(node -> node.server().log().applier.hold(true));
-          simulation.runFor(6000);
+    Scenario.play(simulation -> {
+      List<SimulatedNode> all = new ArrayList<>(begin(simulation));
+      all.add(simulation.leader());
+      all.forEach(SimulatedNode::crash);
+      all.forEach(SimulatedNode::start);
+      all.forEach(node -> node.server().log().applier.hold(true));
+      simulation.runFor(6000);
 
-          assertThat(all).allSatisfy(node -> assertThat(node.call("GET key")).contains("LOADING"));
-          all.forEach(node -> node.server().log().applier.hold(false));
-          millisUntilOneLeads(simulation, all);
-          assertThat(simulation.leader().call("GET key")).isEqualTo("old");
-        });
+      assertThat(all).allSatisfy(node -> assertThat(node.call("GET key")).contains("LOADING"));
+      all.forEach(node -> node.server().log().applier.hold(false));
+      millisUntilOneLeads(simulation, all);
+      assertThat(simulation.leader().call("GET key")).isEqualTo("old");
+    });
   }
 
   @Test
   void aMajorityThatMayNotBePromotedIsNotReportedAsALostQuorum() {
-    Scenario.play(
-        simulation -> {
-          List<SimulatedNode> followers = begin(simulation);
-          SimulatedNode survivor = followers.getFirst();
-          followers.forEach(node -> node.call("CONFIG SET replica-priority 0"));
-          simulation.runFor(1500);
+    Scenario.play(simulation -> {
+      List<SimulatedNode> followers = begin(simulation);
+      SimulatedNode survivor = followers.getFirst();
+      followers.forEach(node -> node.call("CONFIG SET replica-priority 0"));
+      simulation.runFor(1500);
 
-          simulation.leader().crash();
-          simulation.runFor(10_000);
-          assertThat(survivor.call("GET key")).contains("MASTERDOWN", "may be promoted");
-          assertThat(survivor.call("CLUSTER FAILOVER")).contains("use CLUSTER FAILOVER FORCE");
+      simulation.leader().crash();
+      simulation.runFor(10_000);
+      assertThat(survivor.call("GET key")).contains("MASTERDOWN", "may be promoted");
+      assertThat(survivor.call("CLUSTER FAILOVER")).contains("use CLUSTER FAILOVER FORCE");
 
-          followers.getLast().crash();
-          simulation.runFor(10_000);
-          assertThat(survivor.call("GET key")).contains("has no quorum");
+      followers.getLast().crash();
+      simulation.runFor(10_000);
+      assertThat(survivor.call("GET key")).contains("has no quorum");
 
-          followers.getLast().start();
-          survivor.call("CONFIG SET replica-priority 1");
-          millisUntilOneLeads(simulation, followers);
-        });
+      followers.getLast().start();
+      survivor.call("CONFIG SET replica-priority 1");
+      millisUntilOneLeads(simulation, followers);
+    });
   }
 
   @Test
   void aLoadingMemberLeadsIfNoOtherMemberMay() {
-    Scenario.play(
-        simulation -> {
-          SimulatedNode leader = simulation.leader();
-          begin(simulation).forEach(node -> node.call("CONFIG SET replica-priority 0"));
-          simulation.runFor(1500);
-          long term = leader.group.term();
-          leader.server().log().applier.reloadIn(3000);
-          leader.server().log().refuseProposal(true);
-          deposeWithAnUncommittedWrite(simulation, leader);
+    Scenario.play(simulation -> {
+      SimulatedNode leader = simulation.leader();
+      begin(simulation).forEach(node -> node.call("CONFIG SET replica-priority 0"));
+      simulation.runFor(1500);
+      long term = leader.group.term();
+      leader.server().log().applier.reloadIn(3000);
+      leader.server().log().refuseProposal(true);
+      deposeWithAnUncommittedWrite(simulation, leader);
 
-          assertThat(millisUntilOneLeads(simulation, List.of(leader))).isLessThan(3500);
-          assertThat(leader.group.term()).isEqualTo(term);
-        });
+      assertThat(millisUntilOneLeads(simulation, List.of(leader))).isLessThan(3500);
+      assertThat(leader.group.term()).isEqualTo(term);
+    });
   }
 
   @Test
@@ -189,22 +181,21 @@ class ReloadTest {
 
   @Test
   void aLoadingMemberThatHasNotLearnedOfTheLeaderIsStillNotElected() {
-    Scenario.play(
-        simulation -> {
-          SimulatedNode loading = simulation.leader();
-          List<SimulatedNode> followers = begin(simulation);
-          Runnable heal = simulation.isolate(loading);
-          deposeWithAnUncommittedWrite(simulation, loading);
-          millisUntilOneLeads(simulation, followers);
-          loading.server().log().applier.hold(true);
-          heal.run();
-          simulation.runFor(8000);
+    Scenario.play(simulation -> {
+      SimulatedNode loading = simulation.leader();
+      List<SimulatedNode> followers = begin(simulation);
+      Runnable heal = simulation.isolate(loading);
+      deposeWithAnUncommittedWrite(simulation, loading);
+      millisUntilOneLeads(simulation, followers);
+      loading.server().log().applier.hold(true);
+      heal.run();
+      simulation.runFor(8000);
 
-          simulation.leader().crash();
-          loading.server().log().campaign();
+      simulation.leader().crash();
+      loading.server().log().campaign();
 
-          assertThat(millisUntilOneLeads(simulation, followers)).isLessThan(3000);
-        });
+      assertThat(millisUntilOneLeads(simulation, followers)).isLessThan(3000);
+    });
   }
 
   @Test

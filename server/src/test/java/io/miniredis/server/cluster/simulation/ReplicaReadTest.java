@@ -39,58 +39,55 @@ class ReplicaReadTest {
         "ACL SETUSER default -get; GET k; -NOPERM User default has no permissions to run the 'get' command"
       })
   void aReadWaitsForEveryAnsweredWrite(String write, String read, String reply) {
-    Scenario.play(
-        simulation -> {
-          SimulatedNode follower = simulation.follower();
-          holdEntries(follower, true);
-          assertThat(simulation.leader().call(write)).doesNotStartWith("-");
+    Scenario.play(simulation -> {
+      SimulatedNode follower = simulation.follower();
+      holdEntries(follower, true);
+      assertThat(simulation.leader().call(write)).doesNotStartWith("-");
 
-          List<String> replies = follower.connect().begin(read);
+      List<String> replies = follower.connect().begin(read);
 
-          assertThat(follower.call("ROLE", "INFO replication", "PING")).isEqualTo("+PONG");
-          assertThat(afterCatchingUp(simulation, follower, replies)).isEqualTo(reply);
-        });
+      assertThat(follower.call("ROLE", "INFO replication", "PING")).isEqualTo("+PONG");
+      assertThat(afterCatchingUp(simulation, follower, replies)).isEqualTo(reply);
+    });
   }
 
   @Test
   void aReadOnAFollowerDoesNotTimeOutBecauseTheFollowerWasPaused() {
-    Scenario.play(
-        simulation -> {
-          SimulatedNode follower = simulation.follower();
-          follower.server().log().applier.hold(true);
-          simulation.leader().call("SET key value");
-          List<String> replies = follower.connect().begin("GET key");
-          simulation.runFor(100);
-          follower.pause();
-          simulation.runFor(6000);
-          follower.resume();
-          simulation.runFor(100);
-          follower.server().log().applier.hold(false);
+    Scenario.play(simulation -> {
+      SimulatedNode follower = simulation.follower();
+      follower.server().log().applier.hold(true);
+      simulation.leader().call("SET key value");
+      List<String> replies = follower.connect().begin("GET key");
+      simulation.runFor(100);
+      follower.pause();
+      simulation.runFor(6000);
+      follower.resume();
+      simulation.runFor(100);
+      follower.server().log().applier.hold(false);
 
-          simulation.runUntil("it answers", () -> !replies.isEmpty());
+      simulation.runUntil("it answers", () -> !replies.isEmpty());
 
-          assertThat(replies).containsExactly("value");
-        });
+      assertThat(replies).containsExactly("value");
+    });
   }
 
   @Test
   void pipelinedReadsShareOneReadIndexButALaterReadNeedsItsOwn() {
-    Scenario.play(
-        simulation -> {
-          SimulatedNode follower = simulation.follower();
-          SimulatedClient reader = follower.connect();
-          simulation.leader().call("SET k old");
-          long before = follower.server().cluster().rpc().sent();
+    Scenario.play(simulation -> {
+      SimulatedNode follower = simulation.follower();
+      SimulatedClient reader = follower.connect();
+      simulation.leader().call("SET k old");
+      long before = follower.server().cluster().rpc().sent();
 
-          assertThat(reader.call(Collections.nCopies(200, "GET k").toArray(String[]::new)))
-              .isEqualTo("old");
-          assertThat(follower.server().cluster().rpc().sent() - before)
-              .isLessThan(10); // heartbeats count too
+      assertThat(reader.call(Collections.nCopies(200, "GET k").toArray(String[]::new)))
+          .isEqualTo("old");
+      assertThat(follower.server().cluster().rpc().sent() - before)
+          .isLessThan(10); // heartbeats count too
 
-          holdEntries(follower, true);
-          simulation.leader().call("SET k new");
-          assertThat(afterCatchingUp(simulation, follower, reader.begin("GET k"))).isEqualTo("new");
-        });
+      holdEntries(follower, true);
+      simulation.leader().call("SET k new");
+      assertThat(afterCatchingUp(simulation, follower, reader.begin("GET k"))).isEqualTo("new");
+    });
   }
 
   @Test
@@ -119,52 +116,49 @@ class ReplicaReadTest {
 
   @Test
   void staleReadsAreAnsweredWithoutTheLeader() {
-    Scenario.play(
-        simulation -> {
-          SimulatedNode follower = simulation.follower();
-          simulation.leader().call("SET k old");
-          assertThat(follower.call("GET k")).isEqualTo("old");
-          simulation.isolate(follower);
-          simulation.leader().call("SET k new");
+    Scenario.play(simulation -> {
+      SimulatedNode follower = simulation.follower();
+      simulation.leader().call("SET k old");
+      assertThat(follower.call("GET k")).isEqualTo("old");
+      simulation.isolate(follower);
+      simulation.leader().call("SET k new");
 
-          assertThat(follower.call("CONFIG SET cluster-stale-reads yes", "GET k")).isEqualTo("old");
+      assertThat(follower.call("CONFIG SET cluster-stale-reads yes", "GET k")).isEqualTo("old");
 
-          simulation.runUntil("it has no leader", () -> !follower.server().cluster().hasLeader());
-          assertThat(follower.call("GET k")).isEqualTo("old");
-        });
+      simulation.runUntil("it has no leader", () -> !follower.server().cluster().hasLeader());
+      assertThat(follower.call("GET k")).isEqualTo("old");
+    });
   }
 
   @Test
   void masterLinkStatusIsUpOnlyWhenTheReplicaHasTheData() {
-    Scenario.play(
-        simulation -> {
-          SimulatedNode follower = restartEmpty(simulation);
-          simulation.runUntil("it has a leader", follower.server().cluster()::hasLeader);
-          holdEntries(follower, true);
-          simulation.runFor(2000);
-          assertThat(follower.call("INFO replication")).contains("master_link_status:down");
+    Scenario.play(simulation -> {
+      SimulatedNode follower = restartEmpty(simulation);
+      simulation.runUntil("it has a leader", follower.server().cluster()::hasLeader);
+      holdEntries(follower, true);
+      simulation.runFor(2000);
+      assertThat(follower.call("INFO replication")).contains("master_link_status:down");
 
-          holdEntries(follower, false);
-          simulation.awaitReady();
-          assertThat(follower.call("INFO replication")).contains("master_link_status:up");
-        });
+      holdEntries(follower, false);
+      simulation.awaitReady();
+      assertThat(follower.call("INFO replication")).contains("master_link_status:up");
+    });
   }
 
   @Test
   void aClientThatCameBeforeThePasswordWasKnownGetsNothing() {
-    Scenario.play(
-        simulation -> {
-          SimulatedNode follower = restartEmpty(simulation);
-          holdEntries(follower, true);
-          List<String> intruder = follower.connect().begin("SUBSCRIBE secrets");
-          List<String> change =
-              simulation.leader().connect().begin("ACL SETUSER default resetpass >secret");
-          simulation.runFor(1000); // it hears that its log has newer users
+    Scenario.play(simulation -> {
+      SimulatedNode follower = restartEmpty(simulation);
+      holdEntries(follower, true);
+      List<String> intruder = follower.connect().begin("SUBSCRIBE secrets");
+      List<String> change =
+          simulation.leader().connect().begin("ACL SETUSER default resetpass >secret");
+      simulation.runFor(1000); // it hears that its log has newer users
 
-          assertThat(afterCatchingUp(simulation, follower, intruder)).isEqualTo(CLOSED);
-          assertThat(follower.call("PING")).startsWith("-NOAUTH");
-          simulation.runUntil("the change is confirmed", () -> change.contains(OK));
-        });
+      assertThat(afterCatchingUp(simulation, follower, intruder)).isEqualTo(CLOSED);
+      assertThat(follower.call("PING")).startsWith("-NOAUTH");
+      simulation.runUntil("the change is confirmed", () -> change.contains(OK));
+    });
   }
 
   private static SimulatedNode restartEmpty(Simulation simulation) {
@@ -178,27 +172,25 @@ class ReplicaReadTest {
   /** The last command that the follower has checked is a read, which it would refuse by now. */
   @Test
   void aCommittedChangeOfUsersIsNotRefusedForTheReadOfAnotherClient() {
-    Scenario.play(
-        simulation -> {
-          simulation.expectError("Consistency check failed");
-          simulation.expectError("Alarm diverged");
-          SimulatedNode follower = simulation.follower();
-          follower.call("ACL SETUSER app on >old", "DEBUG SET-LOCAL k wrong");
-          SimulatedNode unreachable = simulation.followers(follower.group).getLast();
-          simulation.network.cut(List.of(follower.address), List.of(unreachable.address));
-          List<String> revocation = follower.connect().begin("ACL SETUSER app <old");
-          simulation.runFor(100);
-          assertThat(follower.connect().call("MULTI", "GET k")).isEqualTo("+QUEUED");
-          simulation.leader().connect().begin("CLUSTER VERIFY");
-          simulation.runUntil(
-              "the alarm", () -> !follower.server().cluster().alarms().allowServing());
-          follower.server().log().applier.hold(true); // no repair
-          assertThat(revocation).isEmpty();
+    Scenario.play(simulation -> {
+      simulation.expectError("Consistency check failed");
+      simulation.expectError("Alarm diverged");
+      SimulatedNode follower = simulation.follower();
+      follower.call("ACL SETUSER app on >old", "DEBUG SET-LOCAL k wrong");
+      SimulatedNode unreachable = simulation.followers(follower.group).getLast();
+      simulation.network.cut(List.of(follower.address), List.of(unreachable.address));
+      List<String> revocation = follower.connect().begin("ACL SETUSER app <old");
+      simulation.runFor(100);
+      assertThat(follower.connect().call("MULTI", "GET k")).isEqualTo("+QUEUED");
+      simulation.leader().connect().begin("CLUSTER VERIFY");
+      simulation.runUntil("the alarm", () -> !follower.server().cluster().alarms().allowServing());
+      follower.server().log().applier.hold(true); // no repair
+      assertThat(revocation).isEmpty();
 
-          simulation.runUntil("the reply", () -> !revocation.isEmpty());
+      simulation.runUntil("the reply", () -> !revocation.isEmpty());
 
-          assertThat(revocation).containsExactly("+OK");
-        });
+      assertThat(revocation).containsExactly("+OK");
+    });
   }
 
   @ParameterizedTest
@@ -211,50 +203,45 @@ class ReplicaReadTest {
         "Q.JOIN jobs; Q.DONE jobs job; +OK"
       })
   void aReplicaWakesItsBlockedReaders(String read, String write, String reply) {
-    Scenario.play(
-        simulation -> {
-          simulation
-              .leader()
-              .call("Q.CREATE jobs RESULTS 60000", "Q.PUT jobs x ID job", "Q.GET jobs");
-          List<String> replies = simulation.follower().connect().begin(read);
-          simulation.runFor(1000);
-          assertThat(replies).isEmpty();
+    Scenario.play(simulation -> {
+      simulation.leader().call("Q.CREATE jobs RESULTS 60000", "Q.PUT jobs x ID job", "Q.GET jobs");
+      List<String> replies = simulation.follower().connect().begin(read);
+      simulation.runFor(1000);
+      assertThat(replies).isEmpty();
 
-          simulation.leader().call(write);
-          simulation.runFor(1000);
-          assertThat(replies).containsExactly(reply);
-        });
+      simulation.leader().call(write);
+      simulation.runFor(1000);
+      assertThat(replies).containsExactly(reply);
+    });
   }
 
   @Test
   void aReaderThatIsBlockedDuringAPromotionSeesOnlyCommittedWrites() {
-    Scenario.play(
-        simulation -> {
-          SimulatedNode promoted = simulation.follower();
-          List<String> early = promoted.connect().begin("XREAD BLOCK 0 STREAMS kept $");
-          List<String> late = promoted.connect().begin("XREAD BLOCK 0 STREAMS lost $");
-          simulation.runFor(200);
-          promoted.call("CLUSTER FAILOVER", "XADD kept 1-1 f v");
-          simulation.runFor(200);
-          simulation.isolate(promoted);
-          promoted.connect().begin("XADD lost 1-1 f v");
-          simulation.runFor(3000);
+    Scenario.play(simulation -> {
+      SimulatedNode promoted = simulation.follower();
+      List<String> early = promoted.connect().begin("XREAD BLOCK 0 STREAMS kept $");
+      List<String> late = promoted.connect().begin("XREAD BLOCK 0 STREAMS lost $");
+      simulation.runFor(200);
+      promoted.call("CLUSTER FAILOVER", "XADD kept 1-1 f v");
+      simulation.runFor(200);
+      simulation.isolate(promoted);
+      promoted.connect().begin("XADD lost 1-1 f v");
+      simulation.runFor(3000);
 
-          assertThat(early).containsExactly("[[kept [[1-1 [f v]]]]]");
-          assertThat(late).containsExactly(SimulatedClient.CLOSED);
-        });
+      assertThat(early).containsExactly("[[kept [[1-1 [f v]]]]]");
+      assertThat(late).containsExactly(SimulatedClient.CLOSED);
+    });
   }
 
   @Test
   void aReplicaThatIsCutOffEndsTheWaitOfItsReaders() {
-    Scenario.play(
-        simulation -> {
-          List<String> replies = simulation.follower().connect().begin("XREAD BLOCK 0 STREAMS s $");
-          simulation.runFor(200);
-          simulation.isolate(simulation.follower());
-          simulation.runFor(8000);
+    Scenario.play(simulation -> {
+      List<String> replies = simulation.follower().connect().begin("XREAD BLOCK 0 STREAMS s $");
+      simulation.runFor(200);
+      simulation.isolate(simulation.follower());
+      simulation.runFor(8000);
 
-          assertThat(replies).singleElement().asString().startsWith("-MASTERDOWN");
-        });
+      assertThat(replies).singleElement().asString().startsWith("-MASTERDOWN");
+    });
   }
 }

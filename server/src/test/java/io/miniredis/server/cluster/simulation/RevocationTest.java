@@ -23,24 +23,23 @@ class RevocationTest {
 
   @Test
   void aRevocationWaitsForANodeThatOnlyTheLeaderReaches() {
-    Scenario.play(
-        simulation -> {
-          SimulatedNode sender = simulation.follower();
-          SimulatedNode slow = simulation.followers(sender.group).getLast();
-          assertThat(sender.call(ADD)).isEqualTo(OK);
-          simulation.runFor(LEASE_MILLIS);
-          simulation.network.partition(List.of(sender.address), List.of(slow.address));
-          simulation.runUntil(
-              "their link is down",
-              () -> !sender.server().cluster().heartbeats().link(slow.address).connected());
-          assertThat(slow.server().cluster().isCaughtUp()).isTrue();
-          slow.server().log().applier.hold(true);
-          simulation.isolate(slow); // or it would fetch the users from the leader
+    Scenario.play(simulation -> {
+      SimulatedNode sender = simulation.follower();
+      SimulatedNode slow = simulation.followers(sender.group).getLast();
+      assertThat(sender.call(ADD)).isEqualTo(OK);
+      simulation.runFor(LEASE_MILLIS);
+      simulation.network.partition(List.of(sender.address), List.of(slow.address));
+      simulation.runUntil(
+          "their link is down",
+          () -> !sender.server().cluster().heartbeats().link(slow.address).connected());
+      assertThat(slow.server().cluster().isCaughtUp()).isTrue();
+      slow.server().log().applier.hold(true);
+      simulation.isolate(slow); // or it would fetch the users from the leader
 
-          assertThat(sender.call(REVOKE)).isEqualTo(OK);
+      assertThat(sender.call(REVOKE)).isEqualTo(OK);
 
-          assertThat(slow.server().cluster().isCaughtUp()).isFalse();
-        });
+      assertThat(slow.server().cluster().isCaughtUp()).isFalse();
+    });
   }
 
   @Test
@@ -159,52 +158,49 @@ class RevocationTest {
 
   @Test
   void aDeposedLeaderDoesNotDenyThatAPasswordExists() {
-    Scenario.play(
-        simulation -> {
-          SimulatedNode deposed = simulation.leader();
-          SimulatedNode successor = simulation.follower();
-          simulation.runFor(200);
-          Runnable heal = simulation.isolate(deposed);
-          successor.server().log().campaign();
-          simulation.runUntil("the successor serves", successor::leads);
-          successor.connect().begin(ADD);
-          simulation.runUntil(
-              "it has the user", () -> successor.server().engine().users().find("app") != null);
-          assertThat(deposed.leads()).isTrue();
-          simulation.after(100, heal);
+    Scenario.play(simulation -> {
+      SimulatedNode deposed = simulation.leader();
+      SimulatedNode successor = simulation.follower();
+      simulation.runFor(200);
+      Runnable heal = simulation.isolate(deposed);
+      successor.server().log().campaign();
+      simulation.runUntil("the successor serves", successor::leads);
+      successor.connect().begin(ADD);
+      simulation.runUntil(
+          "it has the user", () -> successor.server().engine().users().find("app") != null);
+      assertThat(deposed.leads()).isTrue();
+      simulation.after(100, heal);
 
-          assertThat(deposed.call(REVOKE)).isIn(OK, SimulatedClient.CLOSED);
-        });
+      assertThat(deposed.call(REVOKE)).isIn(OK, SimulatedClient.CLOSED);
+    });
   }
 
   @Test
   void otherChangesDoNotWaitForANodeThatIsDown() {
-    Scenario.play(
-        simulation -> {
-          simulation.follower().crash();
-          long start = simulation.now();
+    Scenario.play(simulation -> {
+      simulation.follower().crash();
+      long start = simulation.now();
 
-          assertThat(simulation.leader().call(ADD, "ACL SETUSER app >new", "ACL DELUSER app"))
-              .isEqualTo(":1");
+      assertThat(simulation.leader().call(ADD, "ACL SETUSER app >new", "ACL DELUSER app"))
+          .isEqualTo(":1");
 
-          assertThat(simulation.now() - start).isLessThan(1000);
-        });
+      assertThat(simulation.now() - start).isLessThan(1000);
+    });
   }
 
   @Test
   void aClientThatSignedInBeforeStaysConnected() {
-    Scenario.play(
-        simulation -> {
-          assertThat(simulation.leader().call(ADD)).isEqualTo(OK);
-          simulation.runFor(LEASE_MILLIS);
-          SimulatedClient client = simulation.follower().connect();
-          assertThat(client.call("AUTH app old")).isEqualTo(OK);
-          long start = simulation.now();
+    Scenario.play(simulation -> {
+      assertThat(simulation.leader().call(ADD)).isEqualTo(OK);
+      simulation.runFor(LEASE_MILLIS);
+      SimulatedClient client = simulation.follower().connect();
+      assertThat(client.call("AUTH app old")).isEqualTo(OK);
+      long start = simulation.now();
 
-          assertThat(simulation.leader().call(REVOKE)).isEqualTo(OK);
+      assertThat(simulation.leader().call(REVOKE)).isEqualTo(OK);
 
-          assertThat(simulation.now() - start).isLessThan(1000);
-          assertThat(client.call("DBSIZE")).isEqualTo(":0");
-        });
+      assertThat(simulation.now() - start).isLessThan(1000);
+      assertThat(client.call("DBSIZE")).isEqualTo(":0");
+    });
   }
 }

@@ -142,11 +142,10 @@ final class SimulatedApplier {
   }
 
   void deliver(String description, Event event) {
-    enqueue(
-        target -> {
-          simulation.trace.add(self, description);
-          event.run(target);
-        });
+    enqueue(target -> {
+      simulation.trace.add(self, description);
+      event.run(target);
+    });
   }
 
   void apply(Entry entry) {

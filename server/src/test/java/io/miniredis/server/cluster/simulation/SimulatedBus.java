@@ -74,20 +74,19 @@ final class SimulatedBus implements ClusterBus {
     var unused =
         handler
             .apply(message)
-            .whenComplete(
-                (bytes, failure) -> {
-                  check(failure);
-                  Runnable answer =
-                      () -> {
-                        timeout.cancel();
-                        if (failure == null) {
-                          response.complete(bytes);
-                        } else {
-                          response.completeExceptionally(new IOException(failure.toString()));
-                        }
-                      };
-                  simulation.network.send(self, sender.self, sender.loop, answer);
-                });
+            .whenComplete((bytes, failure) -> {
+              check(failure);
+              Runnable answer =
+                  () -> {
+                    timeout.cancel();
+                    if (failure == null) {
+                      response.complete(bytes);
+                    } else {
+                      response.completeExceptionally(new IOException(failure.toString()));
+                    }
+                  };
+              simulation.network.send(self, sender.self, sender.loop, answer);
+            });
   }
 
   /**

@@ -95,15 +95,14 @@ final class SimulatedClient implements SimulatedTransport.Peer {
 
   @Override
   public void received(byte[] bytes) {
-    travel(
-        () -> {
-          input.append(new String(bytes, ISO_8859_1));
-          for (int end = endOfReply(0); end >= 0; end = endOfReply(0)) {
-            String reply = ReplyText.of(input.substring(0, end).getBytes(ISO_8859_1));
-            input.delete(0, end);
-            answer(reply);
-          }
-        });
+    travel(() -> {
+      input.append(new String(bytes, ISO_8859_1));
+      for (int end = endOfReply(0); end >= 0; end = endOfReply(0)) {
+        String reply = ReplyText.of(input.substring(0, end).getBytes(ISO_8859_1));
+        input.delete(0, end);
+        answer(reply);
+      }
+    });
   }
 
   /**
@@ -145,12 +144,11 @@ final class SimulatedClient implements SimulatedTransport.Peer {
   @Override
   public void closed() {
     node.clients.remove(this);
-    travel(
-        () -> {
-          isOpen = false;
-          while (!unanswered.isEmpty()) {
-            answer(CLOSED);
-          }
-        });
+    travel(() -> {
+      isOpen = false;
+      while (!unanswered.isEmpty()) {
+        answer(CLOSED);
+      }
+    });
   }
 }

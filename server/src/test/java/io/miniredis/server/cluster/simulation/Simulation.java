@@ -149,12 +149,11 @@ final class Simulation implements AutoCloseable {
 
   /** Runs until every member is ready. */
   void awaitReady() {
-    awaitNo(
-        () ->
-            members().stream()
-                .flatMap(node -> Stream.ofNullable(node.whyNotReady()))
-                .reduce((some, more) -> some + "; " + more)
-                .orElse(null));
+    awaitNo(() ->
+        members().stream()
+            .flatMap(node -> Stream.ofNullable(node.whyNotReady()))
+            .reduce((some, more) -> some + "; " + more)
+            .orElse(null));
   }
 
   private void run(BooleanSupplier isDone, long maxMillis) {
@@ -236,14 +235,13 @@ final class Simulation implements AutoCloseable {
   /** The value of {@code cluster-nodes}. A spare node names itself beside the first members. */
   String clusterNodes(SimulatedNode self) {
     return groups.stream()
-        .map(
-            group ->
-                Stream.concat(
-                        group.entry(0).members.stream(),
-                        group.equals(self.group) ? Stream.of(self.address) : Stream.of())
-                    .distinct()
-                    .map(NodeAddress::endpoint)
-                    .collect(Collectors.joining(",")))
+        .map(group ->
+            Stream.concat(
+                    group.entry(0).members.stream(),
+                    group.equals(self.group) ? Stream.of(self.address) : Stream.of())
+                .distinct()
+                .map(NodeAddress::endpoint)
+                .collect(Collectors.joining(",")))
         .collect(Collectors.joining(" "));
   }
 

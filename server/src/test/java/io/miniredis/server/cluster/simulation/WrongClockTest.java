@@ -32,43 +32,41 @@ class WrongClockTest {
 
   @Test
   void clocksThatAreWrongOneAfterTheOtherDoNotOutvoteTheLeader() {
-    Scenario.play(
-        simulation -> {
-          List<SimulatedNode> followers = begin(simulation);
-          followers.getFirst().skewClock(TWO_HOURS);
-          simulation.runFor(2 * HEARTBEAT_MILLIS);
+    Scenario.play(simulation -> {
+      List<SimulatedNode> followers = begin(simulation);
+      followers.getFirst().skewClock(TWO_HOURS);
+      simulation.runFor(2 * HEARTBEAT_MILLIS);
 
-          simulation.isolate(followers.getFirst());
-          followers.getFirst().skewClock(0);
-          followers.getLast().skewClock(TWO_HOURS);
-          simulation.runFor(2 * HEARTBEAT_MILLIS);
+      simulation.isolate(followers.getFirst());
+      followers.getFirst().skewClock(0);
+      followers.getLast().skewClock(TWO_HOURS);
+      simulation.runFor(2 * HEARTBEAT_MILLIS);
 
-          assertThat(simulation.leader().call("GET lease")).isEqualTo("1");
-        });
+      assertThat(simulation.leader().call("GET lease")).isEqualTo("1");
+    });
   }
 
   @Test
   void twoErrorsOfOneClockDoNotFormAMajorityWithAnErrorOfAnotherInBetween() {
-    Scenario.play(
-        simulation -> {
-          List<SimulatedNode> followers = begin(simulation);
-          SimulatedNode twice = followers.getFirst();
-          SimulatedNode between = followers.getLast();
-          twice.skewClock(TWO_HOURS);
-          simulation.runFor(HEARTBEAT_MILLIS);
-          twice.skewClock(0);
-          twice.pause();
-          between.skewClock(TWO_HOURS);
-          simulation.runFor(HEARTBEAT_MILLIS);
+    Scenario.play(simulation -> {
+      List<SimulatedNode> followers = begin(simulation);
+      SimulatedNode twice = followers.getFirst();
+      SimulatedNode between = followers.getLast();
+      twice.skewClock(TWO_HOURS);
+      simulation.runFor(HEARTBEAT_MILLIS);
+      twice.skewClock(0);
+      twice.pause();
+      between.skewClock(TWO_HOURS);
+      simulation.runFor(HEARTBEAT_MILLIS);
 
-          simulation.isolate(between);
-          between.skewClock(0);
-          twice.skewClock(TWO_HOURS);
-          twice.resume();
-          simulation.runFor(2 * HEARTBEAT_MILLIS);
+      simulation.isolate(between);
+      between.skewClock(0);
+      twice.skewClock(TWO_HOURS);
+      twice.resume();
+      simulation.runFor(2 * HEARTBEAT_MILLIS);
 
-          assertThat(simulation.leader().call("GET lease")).isEqualTo("1");
-        });
+      assertThat(simulation.leader().call("GET lease")).isEqualTo("1");
+    });
   }
 
   @Test
@@ -93,26 +91,25 @@ class WrongClockTest {
 
   @Test
   void aMemberThatReplaysItsLogWithAWrongClockKeepsTheResultsOfJobs() {
-    Scenario.play(
-        simulation -> {
-          SimulatedNode wrong = begin(simulation).getFirst();
-          SimulatedNode leader = simulation.leader();
-          leader.call("Q.CREATE jobs RESULTS 3600000");
-          leader.call("Q.PUT jobs payload ID job");
-          leader.call("Q.GET jobs NOWAIT");
-          assertThat(leader.call("Q.DONE jobs job RESULT paid")).isEqualTo(":1");
-          wrong.crash();
-          wrong.skewClock(TWO_HOURS);
-          wrong.start();
-          simulation.runFor(2 * HEARTBEAT_MILLIS);
-          wrong.skewClock(0);
-          simulation.awaitReady();
+    Scenario.play(simulation -> {
+      SimulatedNode wrong = begin(simulation).getFirst();
+      SimulatedNode leader = simulation.leader();
+      leader.call("Q.CREATE jobs RESULTS 3600000");
+      leader.call("Q.PUT jobs payload ID job");
+      leader.call("Q.GET jobs NOWAIT");
+      assertThat(leader.call("Q.DONE jobs job RESULT paid")).isEqualTo(":1");
+      wrong.crash();
+      wrong.skewClock(TWO_HOURS);
+      wrong.start();
+      simulation.runFor(2 * HEARTBEAT_MILLIS);
+      wrong.skewClock(0);
+      simulation.awaitReady();
 
-          wrong.connect().begin("CLUSTER FAILOVER");
-          simulation.runUntil("it leads", wrong::leads);
+      wrong.connect().begin("CLUSTER FAILOVER");
+      simulation.runUntil("it leads", wrong::leads);
 
-          assertThat(wrong.call("Q.RESULT jobs job NOWAIT")).isEqualTo("paid");
-        });
+      assertThat(wrong.call("Q.RESULT jobs job NOWAIT")).isEqualTo("paid");
+    });
   }
 
   @Test
@@ -157,50 +154,48 @@ class WrongClockTest {
 
   @Test
   void twoClocksThatDisagreeStartAtTheEarlierUntilTheThirdReturns() {
-    Scenario.play(
-        simulation -> {
-          List<SimulatedNode> followers = begin(simulation);
-          SimulatedNode behind = simulation.leader();
-          behind.call("Q.PUT jobs payload DELAY 3600000");
-          simulation.members().forEach(SimulatedNode::crash);
-          simulation.runFor(TWO_HOURS);
-          behind.skewClock(-TWO_HOURS);
-          behind.start();
-          followers.getFirst().start();
-          SimulatedNode leader = awaitLeader(simulation);
-          assertThat(leader.call("GET lease")).isEqualTo("1");
-          List<String> delivered = leader.connect().begin("Q.GET jobs");
-          simulation.runFor(2 * HEARTBEAT_MILLIS);
-          assertThat(delivered).isEmpty();
+    Scenario.play(simulation -> {
+      List<SimulatedNode> followers = begin(simulation);
+      SimulatedNode behind = simulation.leader();
+      behind.call("Q.PUT jobs payload DELAY 3600000");
+      simulation.members().forEach(SimulatedNode::crash);
+      simulation.runFor(TWO_HOURS);
+      behind.skewClock(-TWO_HOURS);
+      behind.start();
+      followers.getFirst().start();
+      SimulatedNode leader = awaitLeader(simulation);
+      assertThat(leader.call("GET lease")).isEqualTo("1");
+      List<String> delivered = leader.connect().begin("Q.GET jobs");
+      simulation.runFor(2 * HEARTBEAT_MILLIS);
+      assertThat(delivered).isEmpty();
 
-          followers.getLast().start();
-          simulation.runFor(3 * HEARTBEAT_MILLIS);
+      followers.getLast().start();
+      simulation.runFor(3 * HEARTBEAT_MILLIS);
 
-          assertThat(delivered).singleElement().asString().contains("payload");
-          assertThat(leader.call("GET lease")).isEqualTo("nil");
-          assertThat(leader.call("CLUSTER VERIFY")).isEqualTo("+OK");
-          assertThat(simulation.counts).doesNotContainKey("reloads");
-        });
+      assertThat(delivered).singleElement().asString().contains("payload");
+      assertThat(leader.call("GET lease")).isEqualTo("nil");
+      assertThat(leader.call("CLUSTER VERIFY")).isEqualTo("+OK");
+      assertThat(simulation.counts).doesNotContainKey("reloads");
+    });
   }
 
   @Test
   void aGroupThatHasStartedBehindCatchesUpAsSoonAsItSeesTheClocksAgree() {
-    Scenario.play(
-        simulation -> {
-          SimulatedNode right = simulation.follower();
-          SimulatedNode behind = simulation.leader();
-          simulation.members().forEach(SimulatedNode::crash);
-          behind.skewClock(-TWO_HOURS);
-          behind.start();
-          right.start();
-          SimulatedNode leader = awaitLeader(simulation);
-          simulation.runFor(200);
+    Scenario.play(simulation -> {
+      SimulatedNode right = simulation.follower();
+      SimulatedNode behind = simulation.leader();
+      simulation.members().forEach(SimulatedNode::crash);
+      behind.skewClock(-TWO_HOURS);
+      behind.start();
+      right.start();
+      SimulatedNode leader = awaitLeader(simulation);
+      simulation.runFor(200);
 
-          behind.skewClock(0);
-          simulation.runFor(HEARTBEAT_MILLIS);
+      behind.skewClock(0);
+      simulation.runFor(HEARTBEAT_MILLIS);
 
-          assertThat(skew(leader)).isCloseTo(0, TOLERANCE);
-        });
+      assertThat(skew(leader)).isCloseTo(0, TOLERANCE);
+    });
   }
 
   @ParameterizedTest(name = "it is set right meanwhile: {0}")
@@ -327,20 +322,19 @@ class WrongClockTest {
   @ParameterizedTest
   @ValueSource(longs = {TWO_HOURS, -TWO_HOURS})
   void withOneMemberSilentAndAnotherWrongTheTimeStaysAndTheFailoverIsPrompt(long jump) {
-    Scenario.play(
-        simulation -> {
-          List<SimulatedNode> followers = begin(simulation);
-          SimulatedNode silent = simulation.leader();
-          followers.getFirst().skewClock(jump);
-          silent.pause();
-          simulation.runUntil("another is elected", () -> !simulation.leader().equals(silent));
-          simulation.runFor(100);
-          assertThat(simulation.leader().leads()).isTrue();
+    Scenario.play(simulation -> {
+      List<SimulatedNode> followers = begin(simulation);
+      SimulatedNode silent = simulation.leader();
+      followers.getFirst().skewClock(jump);
+      silent.pause();
+      simulation.runUntil("another is elected", () -> !simulation.leader().equals(silent));
+      simulation.runFor(100);
+      assertThat(simulation.leader().leads()).isTrue();
 
-          simulation.runFor(5 * HEARTBEAT_MILLIS);
-          assertThat(skew(followers.getFirst())).isCloseTo(jump, TOLERANCE);
-          assertThat(skew(followers.getLast())).isCloseTo(0, TOLERANCE);
-        });
+      simulation.runFor(5 * HEARTBEAT_MILLIS);
+      assertThat(skew(followers.getFirst())).isCloseTo(jump, TOLERANCE);
+      assertThat(skew(followers.getLast())).isCloseTo(0, TOLERANCE);
+    });
   }
 
   @ParameterizedTest(name = "from a snapshot: {0}")
@@ -374,18 +368,17 @@ class WrongClockTest {
 
   @Test
   void aLeaseThatEndedWhileAllWereDownGetsItsGracePeriod() {
-    Scenario.play(
-        simulation -> {
-          simulation.leader().connect().call("Q.PUT jobs payload", "Q.GET jobs");
-          simulation.members().forEach(SimulatedNode::crash);
-          simulation.runFor(TWO_HOURS);
-          simulation.members().forEach(SimulatedNode::start);
-          SimulatedNode leader = awaitLeader(simulation);
-          long begin = simulation.now();
+    Scenario.play(simulation -> {
+      simulation.leader().connect().call("Q.PUT jobs payload", "Q.GET jobs");
+      simulation.members().forEach(SimulatedNode::crash);
+      simulation.runFor(TWO_HOURS);
+      simulation.members().forEach(SimulatedNode::start);
+      SimulatedNode leader = awaitLeader(simulation);
+      long begin = simulation.now();
 
-          assertThat(leader.call("Q.GET jobs")).contains("payload");
-          assertThat(simulation.now() - begin).isBetween(4900L, 8000L);
-        });
+      assertThat(leader.call("Q.GET jobs")).contains("payload");
+      assertThat(simulation.now() - begin).isBetween(4900L, 8000L);
+    });
   }
 
   @ParameterizedTest(name = "it is elected at once: {0}")
@@ -461,17 +454,16 @@ class WrongClockTest {
 
   @Test
   void aMajorityOfWrongClocksInASingleRoundDoesNotMoveTheTime() {
-    Scenario.play(
-        simulation -> {
-          List<SimulatedNode> followers = begin(simulation);
-          for (int i = 0; i < 5; i++) {
-            followers.forEach(follower -> follower.skewClock(TWO_HOURS));
-            simulation.runFor(900);
-            followers.forEach(follower -> follower.skewClock(0));
-            simulation.runFor(1400);
-          }
-          assertThat(simulation.leader().call("GET lease")).isEqualTo("1");
-        });
+    Scenario.play(simulation -> {
+      List<SimulatedNode> followers = begin(simulation);
+      for (int i = 0; i < 5; i++) {
+        followers.forEach(follower -> follower.skewClock(TWO_HOURS));
+        simulation.runFor(900);
+        followers.forEach(follower -> follower.skewClock(0));
+        simulation.runFor(1400);
+      }
+      assertThat(simulation.leader().call("GET lease")).isEqualTo("1");
+    });
   }
 
   private static SimulatedNode awaitLeader(Simulation simulation) {

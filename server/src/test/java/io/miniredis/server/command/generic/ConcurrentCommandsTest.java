@@ -131,23 +131,21 @@ class ConcurrentCommandsTest {
     for (int c = 0; c < 6; c++) {
       TestClient client = server.client();
       String key = "counter:" + c;
-      tasks.add(
-          () -> {
-            for (int i = 1; i <= TIMES; i++) {
-              assertThat(client.send("INCR", key)).isEqualTo(":" + i);
-            }
-            done.set(true);
-            return null;
-          });
+      tasks.add(() -> {
+        for (int i = 1; i <= TIMES; i++) {
+          assertThat(client.send("INCR", key)).isEqualTo(":" + i);
+        }
+        done.set(true);
+        return null;
+      });
     }
-    tasks.add(
-        () -> {
-          while (!done.get()) {
-            pausing.send("CLIENT", "PAUSE", "100000", "WRITE");
-            pausing.send("CLIENT", "UNPAUSE");
-          }
-          return null;
-        });
+    tasks.add(() -> {
+      while (!done.get()) {
+        pausing.send("CLIENT", "PAUSE", "100000", "WRITE");
+        pausing.send("CLIENT", "UNPAUSE");
+      }
+      return null;
+    });
     together(tasks);
     assertThat(server.engine().pausedCommands().held()).isZero();
   }
@@ -157,24 +155,23 @@ class ConcurrentCommandsTest {
     List<Callable<?>> tasks = new ArrayList<>();
     for (int c = 0; c < 8; c++) {
       TestClient client = server.client();
-      tasks.add(
-          () -> {
-            String reply = "";
-            while (!reply.equals("closed")) {
-              try {
-                client.write("CLIENT", "KILL", "TYPE", "normal");
-                client.write("SET", "k", "v");
-              } catch (java.io.UncheckedIOException gone) {
-                return null;
-              }
-              reply = client.read();
-              if (reply.equals(":0") && server.engine().sessionRegistry().count() == 1) {
-                return null;
-              }
-              client.read();
-            }
+      tasks.add(() -> {
+        String reply = "";
+        while (!reply.equals("closed")) {
+          try {
+            client.write("CLIENT", "KILL", "TYPE", "normal");
+            client.write("SET", "k", "v");
+          } catch (java.io.UncheckedIOException gone) {
             return null;
-          });
+          }
+          reply = client.read();
+          if (reply.equals(":0") && server.engine().sessionRegistry().count() == 1) {
+            return null;
+          }
+          client.read();
+        }
+        return null;
+      });
     }
     together(tasks);
     Await.until("all are gone", () -> server.engine().sessionRegistry().count() <= 1);

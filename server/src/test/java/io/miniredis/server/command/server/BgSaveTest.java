@@ -78,16 +78,14 @@ class BgSaveTest {
       other.send("PING");
       engine()
           .shards()
-          .exclusively(
-              () -> {
-                client.writeRaw(
-                    TestClient.encode("BGSAVE") + TestClient.encode("SET", "k", "AFTER"));
-                Await.until(
-                    "the job has started",
-                    () -> EngineAccess.parts(server).persistence().info().isSaving());
-                assertThat(other.send("PING")).isEqualTo("+PONG");
-                assertThat(client.hasInput()).isFalse();
-              });
+          .exclusively(() -> {
+            client.writeRaw(TestClient.encode("BGSAVE") + TestClient.encode("SET", "k", "AFTER"));
+            Await.until(
+                "the job has started",
+                () -> EngineAccess.parts(server).persistence().info().isSaving());
+            assertThat(other.send("PING")).isEqualTo("+PONG");
+            assertThat(client.hasInput()).isFalse();
+          });
     }
     assertThat(client.readMany(2)).containsExactly("+Background saving started", "+OK");
     awaitQuiet();

@@ -273,10 +273,9 @@ class InfoTest {
     Map<String, String> fields = new HashMap<>();
     lines("INFO", section)
         .filter(line -> line.contains(":"))
-        .forEach(
-            line ->
-                fields.put(
-                    line.substring(0, line.indexOf(':')), line.substring(line.indexOf(':') + 1)));
+        .forEach(line ->
+            fields.put(
+                line.substring(0, line.indexOf(':')), line.substring(line.indexOf(':') + 1)));
     return fields;
   }
 

@@ -278,15 +278,14 @@ class BlockingCommandsTest {
     CountDownLatch locked = new CountDownLatch(1);
     CountDownLatch begun = new CountDownLatch(1);
     Thread thread =
-        new Thread(
-            () -> {
-              server.engine.shards().lock(taken);
-              locked.countDown();
-              Await.until("the test goes on", () -> begun.getCount() == 0);
-              Await.until("the server waits", () -> test.getState() == Thread.State.TIMED_WAITING);
-              there.run();
-              server.engine.shards().unlock(taken);
-            });
+        new Thread(() -> {
+          server.engine.shards().lock(taken);
+          locked.countDown();
+          Await.until("the test goes on", () -> begun.getCount() == 0);
+          Await.until("the server waits", () -> test.getState() == Thread.State.TIMED_WAITING);
+          there.run();
+          server.engine.shards().unlock(taken);
+        });
     thread.start();
     locked.await();
     begun.countDown();

@@ -70,14 +70,13 @@ public abstract class ChangeLogTestBase {
       }
       String name = new String(bytes, offsets[0], lengths[0], StandardCharsets.UTF_8);
       if (!name.equals("MULTI") && !name.equals("EXEC")) {
-        replay.runExclusively(
-            () -> {
-              String error = replay.run(bytes, offsets, lengths, n);
-              if (error != null) {
-                errors.add(name + ": " + error);
-              }
-              return null;
-            });
+        replay.runExclusively(() -> {
+          String error = replay.run(bytes, offsets, lengths, n);
+          if (error != null) {
+            errors.add(name + ": " + error);
+          }
+          return null;
+        });
       }
       at = decoder.end();
     }

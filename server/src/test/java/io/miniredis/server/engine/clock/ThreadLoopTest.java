@@ -20,13 +20,12 @@ class ThreadLoopTest {
 
   @Test
   void runsTasksInOrderAndTimersUnlessCancelled() {
-    loop.execute(
-        () -> {
-          loop.execute(() -> ran.add("first, in the loop: " + loop.inLoop()));
-          loop.schedule(() -> ran.add("cancelled"), 0).cancel();
-          loop.execute(() -> ran.add("second"));
-          loop.schedule(() -> done.complete(Thread.currentThread()), 1);
-        });
+    loop.execute(() -> {
+      loop.execute(() -> ran.add("first, in the loop: " + loop.inLoop()));
+      loop.schedule(() -> ran.add("cancelled"), 0).cancel();
+      loop.execute(() -> ran.add("second"));
+      loop.schedule(() -> done.complete(Thread.currentThread()), 1);
+    });
 
     assertThat(done.join().getName()).isEqualTo("test-loop");
     assertThat(ran).containsExactly("first, in the loop: true", "second");
@@ -35,14 +34,13 @@ class ThreadLoopTest {
 
   @Test
   void dropsWaitingAndLaterTasksWhenClosed() throws InterruptedException {
-    loop.execute(
-        () -> {
-          loop.execute(() -> ran.add("waiting"));
-          loop.schedule(() -> ran.add("timer"), 3_600_000);
-          loop.close();
-          loop.execute(() -> ran.add("later"));
-          done.complete(Thread.currentThread());
-        });
+    loop.execute(() -> {
+      loop.execute(() -> ran.add("waiting"));
+      loop.schedule(() -> ran.add("timer"), 3_600_000);
+      loop.close();
+      loop.execute(() -> ran.add("later"));
+      done.complete(Thread.currentThread());
+    });
 
     done.join().join();
     assertThat(ran).isEmpty();

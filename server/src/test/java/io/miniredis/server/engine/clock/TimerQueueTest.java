@@ -59,12 +59,11 @@ class TimerQueueTest {
     AtomicInteger ran = new AtomicInteger();
     AtomicBoolean over = new AtomicBoolean();
     Thread other =
-        new Thread(
-            () -> {
-              while (!over.get()) {
-                timerQueue.runDue(10);
-              }
-            });
+        new Thread(() -> {
+          while (!over.get()) {
+            timerQueue.runDue(10);
+          }
+        });
     other.start();
     for (int i = 0; i < 1_000_000; i++) {
       timerQueue.add(10, ran::incrementAndGet); // is due at once

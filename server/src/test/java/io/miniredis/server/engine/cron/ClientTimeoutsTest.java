@@ -52,11 +52,10 @@ class ClientTimeoutsTest {
   @Test
   void theTimeOfASlowCommandIsNotIdleTime() {
     Shards shards = server.engine().shards();
-    shards.exclusively(
-        () -> {
-          send(TestClient.encode("INCR", "k"));
-          assertThat(isClosedAfter(60)).isFalse();
-        });
+    shards.exclusively(() -> {
+      send(TestClient.encode("INCR", "k"));
+      assertThat(isClosedAfter(60)).isFalse();
+    });
 
     assertThat(client.read()).isEqualTo(":1");
     assertTimeoutBeginsNow();

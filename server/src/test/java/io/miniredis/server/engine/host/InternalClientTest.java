@@ -33,12 +33,11 @@ class InternalClientTest {
       engine
           .engine
           .snapshotLimiter()
-          .withoutWrites(
-              () -> {
-                assertThat(waiting.reply(words("INCR n"))).isNull();
-                assertThat(onTheLoop.run(words("INCR n"))).isNull();
-                return null;
-              });
+          .withoutWrites(() -> {
+            assertThat(waiting.reply(words("INCR n"))).isNull();
+            assertThat(onTheLoop.run(words("INCR n"))).isNull();
+            return null;
+          });
       waiting.awaitWork();
       assertThat(waiting.reply(words("INCR n"))).asString(US_ASCII).isEqualTo(":2\r\n");
     }
@@ -78,11 +77,10 @@ class InternalClientTest {
 
       Thread waiter =
           new Thread(
-              new FutureTask<>(
-                  () -> {
-                    client.awaitWork();
-                    return null;
-                  }));
+              new FutureTask<>(() -> {
+                client.awaitWork();
+                return null;
+              }));
       waiter.start();
       Await.until("it waits", () -> waiter.getState() == Thread.State.TIMED_WAITING);
       script.end();

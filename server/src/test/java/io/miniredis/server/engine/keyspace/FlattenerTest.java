@@ -215,11 +215,10 @@ class FlattenerTest {
 
   private static List<String> read(Snapshot<Images> snapshot) throws IOException {
     List<String> keys = new ArrayList<>();
-    snapshot.write(
-        (database, images) -> {
-          keys.addAll(images.keys);
-          images.keys.clear();
-        });
+    snapshot.write((database, images) -> {
+      keys.addAll(images.keys);
+      images.keys.clear();
+    });
     snapshot.close();
     return keys.stream().filter(key -> !key.startsWith("filler:")).sorted().toList();
   }

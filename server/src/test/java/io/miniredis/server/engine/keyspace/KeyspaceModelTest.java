@@ -156,10 +156,9 @@ class KeyspaceModelTest {
       put("old" + i, "value", i + 1);
     }
     SnapshotShard snapshot =
-        begin(
-            () -> {
-              throw new OutOfMemoryError();
-            });
+        begin(() -> {
+          throw new OutOfMemoryError();
+        });
     for (int i = 0; i < 2000; i++) {
       put("new" + i, "value", NO_EXPIRY);
     }

@@ -20,12 +20,11 @@ class ShardTest {
       shard.lock();
       Thread other =
           Thread.ofPlatform()
-              .start(
-                  () -> {
-                    shard.lock();
-                    had[0] = true;
-                    shard.unlock();
-                  });
+              .start(() -> {
+                shard.lock();
+                had[0] = true;
+                shard.unlock();
+              });
       Await.until("it waits", () -> other.getState() == Thread.State.WAITING);
       shard.unlock();
       shard.yieldLock();

@@ -194,13 +194,12 @@ class SnapshotTest {
       expected.put("0 " + key, value);
     }
     Snapshot<Texts> snapshot = begin();
-    snapshot.write(
-        (database, texts) -> {
-          take(database, texts);
-          for (int i = random.nextInt(20); i > 0; i--) {
-            change(random, keys);
-          }
-        });
+    snapshot.write((database, texts) -> {
+      take(database, texts);
+      for (int i = random.nextInt(20); i > 0; i--) {
+        change(random, keys);
+      }
+    });
     snapshot.close();
     assertThat(read).isEqualTo(expected);
   }

@@ -133,12 +133,11 @@ class ClientEvictionTest {
     local.engine.dispatchers().getFirst().state().memory().credit().buffer(2 * MB, 0);
     AtomicBoolean over = new AtomicBoolean();
     Thread loop =
-        new Thread(
-            () -> {
-              for (int i = 0; !over.get(); i++) {
-                clients.get(i % 1000).session.buffers().resize(4096L << (i * 31 % 8), 0);
-              }
-            });
+        new Thread(() -> {
+          for (int i = 0; !over.get(); i++) {
+            clients.get(i % 1000).session.buffers().resize(4096L << (i * 31 % 8), 0);
+          }
+        });
     loop.start();
     try {
       for (int i = 0; i < 1000; i++) {

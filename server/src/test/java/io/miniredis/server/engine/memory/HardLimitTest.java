@@ -439,10 +439,9 @@ class HardLimitTest {
     List<CompletableFuture<String>> replies =
         Stream.generate(server::client)
             .limit(30)
-            .map(
-                each ->
-                    CompletableFuture.supplyAsync(
-                        () -> each.send("SET", "k", value), task -> new Thread(task).start()))
+            .map(each ->
+                CompletableFuture.supplyAsync(
+                    () -> each.send("SET", "k", value), task -> new Thread(task).start()))
             .toList();
     assertThat(replies).map(CompletableFuture::join).containsOnly("+OK");
   }
@@ -540,10 +539,9 @@ class HardLimitTest {
   void theNodesOfATestClusterShareOneLimit() {
     try (EmbeddedCluster cluster = MiniRedis.cluster(2).replicas(1).heapLimit(64 * MB).start()) {
       assertThat(cluster.nodes())
-          .allSatisfy(
-              node ->
-                  assertThat(node.execute("INFO", "memory").toString())
-                      .contains("jvm_heap_limit:" + 12 * MB));
+          .allSatisfy(node ->
+              assertThat(node.execute("INFO", "memory").toString())
+                  .contains("jvm_heap_limit:" + 12 * MB));
     }
   }
 

@@ -27,15 +27,14 @@ class MemoryShareTest {
     LongStream.iterate(4 * MIB, size -> size < 100_000 * MIB, size -> size * 5 / 4 + 1)
         .boxed()
         .flatMap(size -> Stream.of(HeapLimits.ofCapacity(size), HeapLimits.ofEmbedded(size)))
-        .forEach(
-            limits -> {
-              budget.limits(limits);
-              long shares = Stream.of(MemoryShare.values()).mapToLong(budget::share).sum();
+        .forEach(limits -> {
+          budget.limits(limits);
+          long shares = Stream.of(MemoryShare.values()).mapToLong(budget::share).sum();
 
-              assertThat(limits.data() + shares).isBetween(limits.hard() - 32, limits.hard());
-              assertThat(limits.growth() - limits.data())
-                  .isLessThan(budget.share(MemoryShare.DATA_GROWTH) + 32);
-            });
+          assertThat(limits.data() + shares).isBetween(limits.hard() - 32, limits.hard());
+          assertThat(limits.growth() - limits.data())
+              .isLessThan(budget.share(MemoryShare.DATA_GROWTH) + 32);
+        });
   }
 
   @ParameterizedTest

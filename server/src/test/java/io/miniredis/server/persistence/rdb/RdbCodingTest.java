@@ -64,12 +64,11 @@ class RdbCodingTest {
     random.nextBytes(noise);
     System.arraycopy(noise, 0, bytes, 0, noise.length);
 
-    out.writeString(
-        sink -> {
-          for (int at = 0, n = 1; at < length; at += n, n *= 3) {
-            sink.write(bytes, at, Math.min(n, length - at));
-          }
-        });
+    out.writeString(sink -> {
+      for (int at = 0, n = 1; at < length; at += n, n *= 3) {
+        sink.write(bytes, at, Math.min(n, length - at));
+      }
+    });
 
     assertThat(out.size()).isLessThan(10 + length / 2);
     assertThat(Arrays.equals(input().readStringToKeep(), bytes)).isTrue();
@@ -97,11 +96,10 @@ class RdbCodingTest {
     output.limitBuffer(bufferKib << 10);
     output.overflow((bytes, n) -> file.write(bytes, 0, n));
 
-    output.writeString(
-        sink -> {
-          reads.incrementAndGet();
-          sink.write(text, 0, length);
-        });
+    output.writeString(sink -> {
+      reads.incrementAndGet();
+      sink.write(text, 0, length);
+    });
     output.writeString(text, 1, length - 1); // in the same buffer
     output.drain((bytes, n) -> file.write(bytes, 0, n));
 

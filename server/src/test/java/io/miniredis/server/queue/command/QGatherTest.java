@@ -46,24 +46,23 @@ class QGatherTest extends FlowTestBase {
             "pass 5",
             "Q.AWAIT q p s #",
             "Q.SEND q p s yes");
-    waits.forEach(
-        (wait, end) -> {
-          run("FLUSHALL; Q.CREATE q " + options + "; Q.PUT q woken ID p " + ofParent + "; Q.GET q");
-          run(
-              wait
-                  + "; Q.PUT q "
-                  + before.replace(", ", "; Q.PUT q ")
-                  + "; "
-                  + end
-                  + "; Q.PUT q "
-                  + after);
-          run("COPY q saved");
-          reload("saved");
+    waits.forEach((wait, end) -> {
+      run("FLUSHALL; Q.CREATE q " + options + "; Q.PUT q woken ID p " + ofParent + "; Q.GET q");
+      run(
+          wait
+              + "; Q.PUT q "
+              + before.replace(", ", "; Q.PUT q ")
+              + "; "
+              + end
+              + "; Q.PUT q "
+              + after);
+      run("COPY q saved");
+      reload("saved");
 
-          assertThat(send("Q.PEEK q 0 1")).contains("payload " + order.replaceAll(" .*", ""));
-          assertThat(drain("q")).as(wait).isEqualTo(order);
-          assertThat(drain("saved")).as(wait).isEqualTo(order);
-        });
+      assertThat(send("Q.PEEK q 0 1")).contains("payload " + order.replaceAll(" .*", ""));
+      assertThat(drain("q")).as(wait).isEqualTo(order);
+      assertThat(drain("saved")).as(wait).isEqualTo(order);
+    });
   }
 
   @Test

@@ -58,11 +58,10 @@ class SortedSetNodeTest {
       int expected =
           (int)
               IntStream.range(0, leaf.n)
-                  .filter(
-                      i ->
-                          leaf.scores[i] < score
-                              || (leaf.scores[i] == score
-                                  && SortedSetNode.compareKeys(leaf.record(i), record) <= 0))
+                  .filter(i ->
+                      leaf.scores[i] < score
+                          || (leaf.scores[i] == score
+                              && SortedSetNode.compareKeys(leaf.record(i), record) <= 0))
                   .count();
       assertThat(leaf.upTo(score, record)).isEqualTo(expected);
     }

@@ -329,21 +329,20 @@ class StreamReferencesTest {
     }
     assertThat(all).isEqualTo(List.copyOf(entries));
     assertThat(stream.firstId()).isEqualTo(entries.isEmpty() ? StreamId.MIN : entries.first());
-    groups.forEach(
-        (name, model) -> {
-          StreamGroup group = real(name);
-          assertThat(group.lastDelivered()).isEqualTo(model.last);
-          if (group.lag() != StreamGroup.UNKNOWN_LAG) {
-            assertThat(group.lag()).as("lag").isEqualTo(entries.tailSet(model.last, false).size());
-          }
-          Map<StreamId, Long> pending = new TreeMap<>();
-          PendingEntryList list = group.pending();
-          for (PendingEntry p = list.first(); p != null; p = list.after(p)) {
-            pending.put(p.id(), p.deliveredAt);
-            assertThat(p.isReleased()).isEqualTo(p.consumer() == group.releasedHolder);
-          }
-          assertThat(pending).isEqualTo(model.pending);
-        });
+    groups.forEach((name, model) -> {
+      StreamGroup group = real(name);
+      assertThat(group.lastDelivered()).isEqualTo(model.last);
+      if (group.lag() != StreamGroup.UNKNOWN_LAG) {
+        assertThat(group.lag()).as("lag").isEqualTo(entries.tailSet(model.last, false).size());
+      }
+      Map<StreamId, Long> pending = new TreeMap<>();
+      PendingEntryList list = group.pending();
+      for (PendingEntry p = list.first(); p != null; p = list.after(p)) {
+        pending.put(p.id(), p.deliveredAt);
+        assertThat(p.isReleased()).isEqualTo(p.consumer() == group.releasedHolder);
+      }
+      assertThat(pending).isEqualTo(model.pending);
+    });
     if (random.nextInt(5) == 0) {
       stream = stream.copy();
       StreamInvariants.check(stream);

@@ -53,9 +53,8 @@ class TableSnapshotIteratorTest {
       Map<String, String> before = fields(hash);
       Map<String, String> seen = new TreeMap<>();
       TableSnapshotIterator walk =
-          hash.walk(
-              (field, value, expiry) ->
-                  assertThat(seen.put(field.toString(), value + "@" + expiry)).isNull());
+          hash.walk((field, value, expiry) ->
+              assertThat(seen.put(field.toString(), value + "@" + expiry)).isNull());
       assertThat(walk).isNotNull();
       int changes = random.nextInt(200);
       do {

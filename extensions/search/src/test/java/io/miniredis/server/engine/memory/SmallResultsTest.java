@@ -86,9 +86,8 @@ class SmallResultsTest {
     return Sample.of(
         paragraphs().stream()
             .map(lines -> Named.of(lines.get(0), lines.subList(1, lines.size())))
-            .flatMap(
-                lines ->
-                    Stream.of("noeviction", "allkeys-lru").map(each -> Arguments.of(lines, each))));
+            .flatMap(lines ->
+                Stream.of("noeviction", "allkeys-lru").map(each -> Arguments.of(lines, each))));
   }
 
   @Test
@@ -164,11 +163,10 @@ class SmallResultsTest {
   private String send(TestClient client, String prefix, String line) {
     String command = prefix + line.replace("?", deliveries.getOrDefault(client, "?"));
     Matcher delivery = DELIVERY.matcher(client.send(words(command)));
-    return delivery.replaceAll(
-        number -> {
-          deliveries.put(client, number.group(1));
-          return "";
-        });
+    return delivery.replaceAll(number -> {
+      deliveries.put(client, number.group(1));
+      return "";
+    });
   }
 
   private static String[] words(String line) {

@@ -244,13 +244,12 @@ public final class TopK extends ProbabilisticValue {
     out.writeString(this::writeHeapRecords);
     for (HeavyHitter hitter : heap) {
       Slice item = hitter.item();
-      out.writeString(
-          sink -> {
-            if (item != null) {
-              sink.write(item);
-            }
-            sink.write(new byte[1]);
-          });
+      out.writeString(sink -> {
+        if (item != null) {
+          sink.write(item);
+        }
+        sink.write(new byte[1]);
+      });
     }
   }
 

@@ -37,9 +37,8 @@ class JsonUpdatesTest {
         .ints(count, 0, Math.max(1, values.size()))
         .distinct()
         .sorted()
-        .mapToObj(
-            i ->
-                new JsonUpdates.Change(i, random.nextInt(100) < removedPercent ? null : anyValue()))
+        .mapToObj(i ->
+            new JsonUpdates.Change(i, random.nextInt(100) < removedPercent ? null : anyValue()))
         .toList();
   }
 
