@@ -207,6 +207,8 @@
             <exclude>io.miniredis:mini-redis-protocol</exclude>
             <exclude>io.miniredis:mini-redis-lua</exclude>
           </classpathDependencyExcludes>
+          <!-- Surefire adds these engines for the libraries above. The classes for them are inputs of our tests. -->
+          <excludeJUnit5Engines>testng,junit-vintage</excludeJUnit5Engines>
           <systemPropertyVariables>
             <junit-consoles>${project.build.directory}/junit-consoles</junit-consoles>
             <packaged.jar>${project.build.directory}/${project.build.finalName}.jar</packaged.jar>
