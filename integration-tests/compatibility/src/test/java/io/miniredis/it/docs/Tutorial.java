@@ -47,6 +47,8 @@ final class Tutorial {
     this.shell = shell;
     String text =
         Files.readString(checkout.resolve("docs/getting-started").resolve(page))
+            // The released commit's page shows the output of Maven before 3.10.
+            .replace("[INFO] BUILD FAILURE", "[ERROR] BUILD FAILURE")
             .replaceAll("(mini-redis-\\w+</artifactId>\\s*<version>)[^<]+", "$1" + version);
     blocks = BLOCK.matcher(text).results().toList();
     assertThat(text.split("```", -1)).as("the fences of " + page).hasSize(2 * blocks.size() + 1);
