@@ -1,6 +1,7 @@
 package io.miniredis.it.docs;
 
 import io.miniredis.testkit.Checkout;
+import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 
@@ -12,5 +13,11 @@ class ReleasedTutorialsTest extends TutorialsTest {
   @Override
   Path checkout() {
     return released;
+  }
+
+  /** The released pages show the output of Maven before 3.10. */
+  @Override
+  String read(String page) throws IOException {
+    return super.read(page).replace("[INFO] BUILD FAILURE", "[ERROR] BUILD FAILURE");
   }
 }

@@ -39,19 +39,16 @@ final class Tutorial {
   private String output = "";
 
   /**
-   * Opens a page of a checkout.
+   * Takes the Markdown of a page.
    *
    * @param version the version of Mini-Redis for the page's POM
    */
-  Tutorial(Path checkout, String page, String version, PageShell shell) throws IOException {
+  Tutorial(String page, String version, PageShell shell) {
     this.shell = shell;
     String text =
-        Files.readString(checkout.resolve("docs/getting-started").resolve(page))
-            // The released commit's page shows the output of Maven before 3.10.
-            .replace("[INFO] BUILD FAILURE", "[ERROR] BUILD FAILURE")
-            .replaceAll("(mini-redis-\\w+</artifactId>\\s*<version>)[^<]+", "$1" + version);
+        page.replaceAll("(mini-redis-\\w+</artifactId>\\s*<version>)[^<]+", "$1" + version);
     blocks = BLOCK.matcher(text).results().toList();
-    assertThat(text.split("```", -1)).as("the fences of " + page).hasSize(2 * blocks.size() + 1);
+    assertThat(text.split("```", -1)).as("the fences of the page").hasSize(2 * blocks.size() + 1);
     shell.run(
         """
         [ -n "${terminal-}" ] || terminal=first first=$PWD second=$PWD # a page may continue another

@@ -27,11 +27,15 @@ class TutorialsTest {
     return DocPage.ROOT;
   }
 
+  String read(String page) throws IOException {
+    return Files.readString(checkout().resolve("docs/getting-started").resolve(page));
+  }
+
   @Test
   void firstTest() throws IOException {
     LocalRepository.create(repository());
     try (PageShell shell = shellWithMaven()) {
-      new Tutorial(checkout(), "first-test.md", LocalRepository.version(), shell).follow();
+      new Tutorial(read("first-test.md"), LocalRepository.version(), shell).follow();
 
       runTheTestOfTheReadme(shell);
     }
@@ -135,7 +139,7 @@ class TutorialsTest {
   }
 
   private void follow(String page, PageShell shell) throws IOException {
-    new Tutorial(checkout(), page, LocalRepository.version(checkout()), shell).follow();
+    new Tutorial(read(page), LocalRepository.version(checkout()), shell).follow();
   }
 
   private Path repository() {
