@@ -111,7 +111,7 @@
     <jackson3.version>3.3.1</jackson3.version>
     <jedis.version>8.0.2</jedis.version>
     <redisson.version>4.9.0</redisson.version>
-    <!-- The newer one of those that Lettuce and Redisson are built with. -->
+    <!-- Lettuce and Redisson bring different versions. -->
     <reactor.version>3.9.1</reactor.version>
     <!-- For the examples of the guides. -->
     <junit4.version>4.13.2</junit4.version>

@@ -15,7 +15,6 @@
   <description>A part of mini-redis-embedded: the FT.* commands for full-text, numeric, geographic and vector search.</description>
 
   <properties>
-
     <jts.version>1.20.0</jts.version>
   </properties>
 
