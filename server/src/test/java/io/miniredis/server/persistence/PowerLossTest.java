@@ -300,8 +300,10 @@ class PowerLossTest {
     assertThat(other.send("GET a")).isEqualTo("+QUEUED");
     assertThat(other.send("EXEC")).isEqualTo("[2]");
     busy.countDown();
-    Await.until("it is let go", () -> local.engine.pausedCommands().held() == 0);
-    assertThat(client.send("SET a 4")).isEqualTo("+OK");
+    // As a connection does, it tries again whenever it is released, which may be before the fsync.
+    Await.until(
+        "the held write runs",
+        () -> local.engine.pausedCommands().held() == 0 && client.send("SET a 3").equals("+OK"));
     assertThat(aof.timesLate()).isEqualTo(1);
     aof.end();
     local.close();
