@@ -1,14 +1,16 @@
 package io.miniredis.server.command.bitmap;
 
+import static io.miniredis.server.value.bytes.ByteArrayViews.LONG_LE;
+import static io.miniredis.server.value.bytes.ByteArrayViews.zero;
+
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.table.Recycler;
-import java.util.Arrays;
 
 /**
  * The operations of BITOP. Sources shorter than the longest one end in zeros.
  *
- * <p>The JIT vectorizes a loop only if it has one store, and the same index in all arrays. So a
- * source that does not begin its array, which is a short one, is copied first.
+ * <p>The JIT vectorizes a loop only if it has the same index in all arrays. So a source that does
+ * not begin its array, which is a short one, is copied first.
  */
 enum BitOperation {
   AND,
@@ -39,97 +41,61 @@ enum BitOperation {
   byte[] apply(Slice[] sources, int length, Recycler recycler) {
     byte[] result = recycler.take(length);
     if (this == NOT) {
-      invert(result, aligned(sources[0]), length);
+      combine(BitGate.NOT_B, result, length, sources[0]);
       return result;
     }
     int first = needsOthers() ? 1 : 0;
     sources[first].copyTo(result, 0);
-    Arrays.fill(result, sources[first].length(), length, (byte) 0);
+    zero(result, sources[first].length(), length);
     if (this == ONE) {
-      addSingles(result, length, sources, recycler);
+      keepSingles(result, length, sources, recycler);
       return result;
     }
+    BitGate gate = this == AND ? BitGate.AND : this == XOR ? BitGate.XOR : BitGate.OR;
     for (int i = first + 1; i < sources.length; i++) {
-      switch (this) {
-        case AND -> and(result, length, sources[i]);
-        case XOR -> xor(result, aligned(sources[i]), sources[i].length());
-        default -> or(result, aligned(sources[i]), sources[i].length());
-      }
+      combine(gate, result, length, sources[i]);
     }
-    if (this == DIFF) {
-      invert(result, result, length);
-    }
-    if (this == DIFF1) {
-      clear(result, aligned(sources[0]), sources[0].length());
-    } else if (needsOthers()) {
-      and(result, length, sources[0]);
+    if (needsOthers()) {
+      gate = this == DIFF ? BitGate.B_WITHOUT_A : this == DIFF1 ? BitGate.A_WITHOUT_B : BitGate.AND;
+      combine(gate, result, length, sources[0]);
     }
     return result;
   }
 
-  /**
-   * Adds the further sources to the first, and keeps the bits that only one of them has. That is
-   * their XOR, without the bits in which a source before the last has met an earlier one.
-   */
-  private static void addSingles(byte[] odd, int length, Slice[] sources, Recycler recycler) {
-    int last = sources.length - 1;
-    byte[] many = recycler.take(length);
-    int filled = 0;
-    for (int i = 1; i <= last; i++) {
-      byte[] source = aligned(sources[i]);
-      int n = sources[i].length();
-      if (i < last) {
-        Arrays.fill(many, Math.min(filled, n), n, (byte) 0);
-        filled = Math.max(filled, n);
-        orCommon(many, odd, source, n);
-      }
-      xor(odd, source, n);
+  private static void combine(BitGate gate, byte[] result, int length, Slice source) {
+    gate.apply(result, aligned(source), source.length());
+    if (gate == BitGate.AND || gate == BitGate.B_WITHOUT_A) {
+      zero(result, source.length(), length);
     }
-    clear(odd, many, filled);
+  }
+
+  /** Adds the further sources to the first, and keeps the bits that only one of them has. */
+  private static void keepSingles(byte[] singles, int length, Slice[] sources, Recycler recycler) {
+    byte[] many = recycler.take(length);
+    zero(many, 0, length);
+    for (int i = 1; i < sources.length; i++) {
+      count(singles, many, aligned(sources[i]), sources[i].length());
+    }
     recycler.retire(many);
+  }
+
+  /** Counts the bits of a source: from none to {@code singles}, and from there to {@code many}. */
+  private static void count(byte[] singles, byte[] many, byte[] source, int n) {
+    int i = 0;
+    for (; i <= n - Long.BYTES; i += Long.BYTES) {
+      long once = (long) LONG_LE.get(singles, i);
+      long added = (long) LONG_LE.get(source, i);
+      long again = (long) LONG_LE.get(many, i) | (once & added);
+      LONG_LE.set(many, i, again);
+      LONG_LE.set(singles, i, (once | added) & ~again);
+    }
+    for (; i < n; i++) {
+      many[i] = (byte) (many[i] | (singles[i] & source[i]));
+      singles[i] = (byte) ((singles[i] | source[i]) & ~many[i]);
+    }
   }
 
   private static byte[] aligned(Slice source) {
     return source.offset() == 0 ? source.array() : source.toBytes();
-  }
-
-  private static void and(byte[] result, int length, Slice source) {
-    byte[] bytes = aligned(source);
-    int n = source.length();
-    for (int i = 0; i < n; i++) {
-      result[i] &= bytes[i];
-    }
-    Arrays.fill(result, n, length, (byte) 0);
-  }
-
-  private static void or(byte[] result, byte[] source, int n) {
-    for (int i = 0; i < n; i++) {
-      result[i] |= source[i];
-    }
-  }
-
-  private static void xor(byte[] result, byte[] source, int n) {
-    for (int i = 0; i < n; i++) {
-      result[i] ^= source[i];
-    }
-  }
-
-  private static void orCommon(byte[] result, byte[] a, byte[] b, int n) {
-    for (int i = 0; i < n; i++) {
-      result[i] = (byte) (result[i] | (a[i] & b[i]));
-    }
-  }
-
-  /** Clears the bits that are set in the source. */
-  private static void clear(byte[] result, byte[] source, int n) {
-    for (int i = 0; i < n; i++) {
-      result[i] = (byte) (result[i] & ~source[i]);
-    }
-  }
-
-  private static void invert(byte[] result, byte[] source, int n) {
-    for (int i = 0; i < n; i++) {
-      result[i] = (byte) ~source[i];
-    }
   }
 }

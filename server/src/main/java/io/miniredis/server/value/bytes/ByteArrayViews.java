@@ -14,7 +14,19 @@ public final class ByteArrayViews {
   public static final VarHandle INT_BE = view(int[].class, ByteOrder.BIG_ENDIAN);
   public static final VarHandle LONG_BE = view(long[].class, ByteOrder.BIG_ENDIAN);
 
+  private static final byte[] ZEROS = new byte[4096];
+
   private ByteArrayViews() {}
+
+  /**
+   * Sets a range to zeros. {@link Arrays#fill} is a loop whose vectors the JIT compiler sizes for
+   * the short ranges that most of its callers have.
+   */
+  public static void zero(byte[] a, int from, int to) {
+    for (int rest = to - from; rest > 0; rest -= ZEROS.length) {
+      System.arraycopy(ZEROS, 0, a, to - rest, Math.min(rest, ZEROS.length));
+    }
+  }
 
   /**
    * Whether two ranges are equal. For short keys, which differ at their ends, this is faster than

@@ -3,11 +3,11 @@ package io.miniredis.server.value.string;
 import io.miniredis.server.value.HeapSize;
 import io.miniredis.server.value.Value;
 import io.miniredis.server.value.ValueType;
+import io.miniredis.server.value.bytes.ByteArrayViews;
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.table.Arena;
 import io.miniredis.server.value.table.CopyOnWriteMark;
 import io.miniredis.server.value.table.Recycler;
-import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -174,7 +174,7 @@ public final class StringValue extends Value {
   public void ensureLength(long atLeast) {
     if (atLeast > length) {
       ensureCapacity(atLeast, Recycler.NONE);
-      Arrays.fill(bytes, length, (int) atLeast, (byte) 0);
+      ByteArrayViews.zero(bytes, length, (int) atLeast);
       length = (int) atLeast;
     }
   }

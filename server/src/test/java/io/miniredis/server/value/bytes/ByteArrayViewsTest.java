@@ -21,6 +21,20 @@ class ByteArrayViewsTest {
   }
 
   @Test
+  void zerosFillExactlyTheirRange() {
+    for (int length : new int[] {0, 1, 4095, 4096, 4097, 20_000}) {
+      byte[] actual = new byte[length + 5];
+      Arrays.fill(actual, (byte) 1);
+      byte[] expected = actual.clone();
+      Arrays.fill(expected, 3, 3 + length, (byte) 0);
+
+      ByteArrayViews.zero(actual, 3, 3 + length);
+
+      assertThat(actual).isEqualTo(expected);
+    }
+  }
+
+  @Test
   void aWildCopyKeepsEarlierBytesAndStaysInsideBothArrays() {
     byte[] source = new byte[40];
     new Random(1).nextBytes(source);
