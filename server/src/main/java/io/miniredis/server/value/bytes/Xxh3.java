@@ -35,7 +35,12 @@ public final class Xxh3 {
 
   private static final int STRIPE = 64;
   private static final int STRIPES = 16; // per block
+  private static final int LANES = STRIPE / Long.BYTES;
   private static final int LAST_SECRET = 192 - STRIPE;
+
+  // the part of the secret for each word of a block, and of the last stripe
+  private static final long[] BLOCK_KEYS = keys(0, STRIPES);
+  private static final long[] LAST_KEYS = keys(LAST_SECRET - 7, 1);
 
   private Xxh3() {}
 
@@ -67,6 +72,14 @@ public final class Xxh3 {
 
   private static long secret(int at) {
     return read(SECRET, at);
+  }
+
+  private static long[] keys(int secret, int stripes) {
+    long[] keys = new long[stripes * LANES];
+    for (int i = 0; i < keys.length; i++) {
+      keys[i] = secret(secret + Long.BYTES * (i / LANES + i % LANES));
+    }
+    return keys;
   }
 
   private static long fold(long x, long y) {
@@ -136,13 +149,17 @@ public final class Xxh3 {
   private static long longer(byte[] a, int at, int n) {
     long[] sums = {P32_3, P64_1, P64_2, P64_3, P64_4, P32_2, P64_5, P32_1};
     int stripes = (n - 1) / STRIPE;
+    long[] products = new long[Math.min(stripes, STRIPES) * LANES];
     for (int i = 0; i < stripes; i += STRIPES) {
-      add(sums, a, at + i * STRIPE, 0, Math.min(STRIPES, stripes - i));
+      int words = Math.min(STRIPES, stripes - i) * LANES;
+      multiply(a, at + i * STRIPE, BLOCK_KEYS, products, words);
+      add(sums, a, at + i * STRIPE, products, words);
       if (stripes - i >= STRIPES) {
         scramble(sums);
       }
     }
-    add(sums, a, at + n - STRIPE, LAST_SECRET - 7, 1);
+    multiply(a, at + n - STRIPE, LAST_KEYS, products, LANES);
+    add(sums, a, at + n - STRIPE, products, LANES);
     long h = n * P64_1;
     for (int i = 0; i < 4; i++) {
       h += fold(sums[2 * i] ^ secret(11 + 16 * i), sums[2 * i + 1] ^ secret(19 + 16 * i));
@@ -150,29 +167,43 @@ public final class Xxh3 {
     return avalanche(h);
   }
 
-  /** Adds stripes to the sums, one pair of lanes at a time, so that those stay in registers. */
-  private static void add(long[] sums, byte[] a, int at, int secret, int stripes) {
-    for (int lane = 0; lane < 8; lane += 2) {
-      long even = sums[lane];
-      long odd = sums[lane + 1];
-      int data = at + 8 * lane;
-      int keys = secret + 8 * lane;
-      long key = secret(keys);
-      for (int i = 0; i < stripes; i++) {
-        long nextKey = secret(keys + 8 * i + 8);
-        long first = read(a, data + i * STRIPE);
-        long second = read(a, data + i * STRIPE + 8);
-        even += second + halvesMultiplied(first ^ key);
-        odd += first + halvesMultiplied(second ^ nextKey);
-        key = nextKey;
-      }
-      sums[lane] = even;
-      sums[lane + 1] = odd;
+  /** The JIT vectorizes this loop, but not one that also adds the products to their lanes. */
+  private static void multiply(byte[] a, int at, long[] keys, long[] products, int words) {
+    for (int i = 0; i < words; i++) {
+      long x = read(a, at + Long.BYTES * i) ^ keys[i];
+      products[i] = (x & 0xffffffffL) * (x >>> 32);
     }
   }
 
-  private static long halvesMultiplied(long x) {
-    return (x & 0xffffffffL) * (x >>> 32);
+  /** Adds to each lane its products and its neighbor's words. The sums stay in registers. */
+  private static void add(long[] sums, byte[] a, int at, long[] products, int words) {
+    long s0 = sums[0];
+    long s1 = sums[1];
+    long s2 = sums[2];
+    long s3 = sums[3];
+    long s4 = sums[4];
+    long s5 = sums[5];
+    long s6 = sums[6];
+    long s7 = sums[7];
+    for (int i = 0; i < words; i += LANES) {
+      int stripe = at + Long.BYTES * i;
+      s0 += products[i] + read(a, stripe + 8);
+      s1 += products[i + 1] + read(a, stripe);
+      s2 += products[i + 2] + read(a, stripe + 24);
+      s3 += products[i + 3] + read(a, stripe + 16);
+      s4 += products[i + 4] + read(a, stripe + 40);
+      s5 += products[i + 5] + read(a, stripe + 32);
+      s6 += products[i + 6] + read(a, stripe + 56);
+      s7 += products[i + 7] + read(a, stripe + 48);
+    }
+    sums[0] = s0;
+    sums[1] = s1;
+    sums[2] = s2;
+    sums[3] = s3;
+    sums[4] = s4;
+    sums[5] = s5;
+    sums[6] = s6;
+    sums[7] = s7;
   }
 
   private static void scramble(long[] sums) {
