@@ -1,6 +1,5 @@
 package io.miniredis.server.value.string;
 
-import static io.miniredis.server.value.bytes.ByteArrayViews.INT_LE;
 import static io.miniredis.server.value.bytes.ByteArrayViews.LONG_LE;
 import static io.miniredis.server.value.bytes.ByteArrayViews.SHORT_LE;
 import static io.miniredis.server.value.string.HyperLogLog.HEADER;
@@ -19,6 +18,8 @@ import java.util.Arrays;
 public final class HyperLogLogUnion {
   private static final int PER_WORD = 8;
   private static final int WORD_BYTES = PER_WORD * REGISTER_BITS / Byte.SIZE;
+  // accessed before a word rather than after it, since the last one ends the array
+  private static final int UNUSED = Long.BYTES - WORD_BYTES;
   private static final int VALUES = 1 << REGISTER_BITS;
 
   /** The highest bit of each register of a word. */
@@ -53,10 +54,18 @@ public final class HyperLogLogUnion {
   }
 
   private static void read(byte[] a, int from, long[] words) {
-    int unused = Long.BYTES - WORD_BYTES; // read before a word, since the last one ends the array
     for (int i = 0; i < REGISTERS / PER_WORD; i++) {
-      words[i] = (long) LONG_LE.get(a, from - unused + i * WORD_BYTES) >>> unused * Byte.SIZE;
+      words[i] = (long) LONG_LE.get(a, from - UNUSED + i * WORD_BYTES) >>> UNUSED * Byte.SIZE;
     }
+  }
+
+  /** Writes backwards, and each word with two bytes before it, which the next one replaces. */
+  private static void write(long[] words, byte[] a) {
+    short endOfHeader = (short) SHORT_LE.get(a, HEADER - UNUSED);
+    for (int i = REGISTERS / PER_WORD - 1; i >= 0; i--) {
+      LONG_LE.set(a, HEADER - UNUSED + i * WORD_BYTES, words[i] << UNUSED * Byte.SIZE);
+    }
+    SHORT_LE.set(a, HEADER - UNUSED, endOfHeader);
   }
 
   /** The JIT vectorizes this loop, but not one that also reads words of six bytes. */
@@ -109,10 +118,7 @@ public final class HyperLogLogUnion {
     if (anyDense) {
       HyperLogLog.toDense(hll);
       byte[] a = hll.array();
-      for (int i = 0; i < REGISTERS / PER_WORD; i++) {
-        INT_LE.set(a, HEADER + i * WORD_BYTES, (int) words[i]);
-        SHORT_LE.set(a, HEADER + i * WORD_BYTES + Integer.BYTES, (short) (words[i] >>> 32));
-      }
+      write(words, a);
     } else {
       for (int i = 0; i < words.length; i++) {
         int register = i * PER_WORD;
