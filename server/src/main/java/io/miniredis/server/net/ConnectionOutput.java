@@ -24,6 +24,8 @@ import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.SelectableChannel;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -31,7 +33,9 @@ import org.jspecify.annotations.Nullable;
  * The output of one connection: writes replies and messages to the channel, and counts their bytes.
  *
  * <p>If nothing else is pending, replies wait for the flush in the loop's {@link StagingBuffer}.
- * They are then the only pending bytes: any further write first moves them to Netty's queue.
+ * They are then the only pending bytes: any further write first moves them to Netty's queue. Short
+ * messages take the same way, but are copied only at the flush, because those for many subscribers
+ * interleave.
  *
  * <p>A reply must not leave before its write is committed or fsynced. While one waits for that,
  * {@link DurableReplies} has the later replies {@linkplain #holdUntilCommit held} here, and
@@ -43,6 +47,7 @@ final class ConnectionOutput {
   private static final int SMALL_PIECE = 16 * 1024;
   private static final long LONG_BACKLOG = 1 << 20;
   private static final int SMALL_FRAME = 1024;
+  private static final int KEPT_MESSAGES = 16; // the capacity that an idle subscriber may keep
 
   /**
    * The heap overhead of a queued write, in bytes: Netty's queue entry and the buffer's objects.
@@ -61,6 +66,8 @@ final class ConnectionOutput {
   private boolean mayStage;
   private int stagedFrom;
   private int stagedBytes;
+  private @Nullable List<byte[]> messages; // to be staged; only if nothing else is pending
+  private int messageBytes;
   private long sent;
   private long writesSinceDrained;
   private long sentWhenDrained;
@@ -167,6 +174,7 @@ final class ConnectionOutput {
   /** Flushes all writes, except those that are held for a commit. */
   void flush() {
     unflushed = false;
+    stageMessages();
     if (stagedBytes > 0) {
       unstage(channel.isOpen() ? staging().send(channel, stagedFrom, stagedBytes) : 0);
       if (isDirect()) {
@@ -185,6 +193,34 @@ final class ConnectionOutput {
     return NettyInternals.isDrained(channel) && pipeline.firstContext() == pipeline.lastContext();
   }
 
+  private boolean canStage() {
+    return mayStage && stagedBytes == 0 && !holding && isDirect();
+  }
+
+  /** Copies the waiting messages to the {@link StagingBuffer}, or else to Netty's queue. */
+  private void stageMessages() {
+    int bytes = messageBytes;
+    if (bytes == 0) {
+      return;
+    }
+    List<byte[]> frames = Objects.requireNonNull(messages);
+    messageBytes = 0;
+    messages = null;
+    loop.context().countCopies(bytes);
+    if (staging().hasRoomFor(bytes)) {
+      stagedFrom = staging().add(frames);
+      stagedBytes = bytes;
+    } else if (channel.isOpen()) {
+      ByteBuf copy = channel.alloc().directBuffer(bytes, bytes);
+      frames.forEach(copy::writeBytes);
+      NettyInternals.enqueue(channel, copy);
+    }
+    if (frames.size() <= KEPT_MESSAGES) {
+      frames.clear();
+      messages = frames;
+    }
+  }
+
   private StagingBuffer staging() {
     return Objects.requireNonNull(loop.context().staging);
   }
@@ -195,6 +231,7 @@ final class ConnectionOutput {
    * written.
    */
   private void unstage(int sentBytes) {
+    stageMessages();
     if (stagedBytes == 0) {
       return;
     }
@@ -291,7 +328,7 @@ final class ConnectionOutput {
     if (size == 0) {
       return;
     }
-    if (mayStage && stagedBytes == 0 && !holding && staging().hasRoomFor(size) && isDirect()) {
+    if (messageBytes == 0 && canStage() && staging().hasRoomFor(size)) {
       stagedFrom = staging().add(reply);
       stagedBytes = (int) size;
       unflushed = true;
@@ -368,16 +405,24 @@ final class ConnectionOutput {
 
   /**
    * Writes an encoded message that goes to many clients, such as a Pub/Sub message. Connections of
-   * the same event loop share one buffer for it.
+   * the same event loop share one buffer for it, unless it is short and can be sent at once.
    */
   void writeShared(byte[] frame) {
     if (frame.length > OutputLimit.COPIED.bytes) {
       write(DetachedReply.of(frame));
       return;
     }
-    // A pool rounds sizes up, to nearly twice as much: too much for a long backlog of messages.
-    boolean exact = frame.length > SMALL_FRAME && pending() > LONG_BACKLOG;
-    send(loop.context().shared(frame, exact ? UnpooledByteBufAllocator.DEFAULT : channel.alloc()));
+    if (frame.length <= SMALL_FRAME && canStage()) {
+      messages = messages == null ? new ArrayList<>() : messages;
+      messages.add(frame);
+      messageBytes += frame.length;
+      unflushed = true;
+    } else {
+      // A pool rounds sizes up, to nearly twice as much: too much for a long backlog of messages.
+      boolean exact = frame.length > SMALL_FRAME && pending() > LONG_BACKLOG;
+      send(
+          loop.context().shared(frame, exact ? UnpooledByteBufAllocator.DEFAULT : channel.alloc()));
+    }
     count(frame.length);
   }
 
@@ -400,6 +445,7 @@ final class ConnectionOutput {
   long pendingDirect() {
     PacedWrites handler = paced;
     return stagedBytes
+        + messageBytes
         + heldBytes
         + NettyInternals.queuedBytes(channel)
         + (handler == null ? 0 : handler.directBytes());

@@ -209,6 +209,11 @@ final class EventLoopContext {
     return buffer.retainedDuplicate();
   }
 
+  /** Counts messages that were copied for one connection, instead of being {@link #shared}. */
+  void countCopies(int bytes) {
+    unflushedBytes += bytes;
+  }
+
   private void dropShared() {
     if (shared != null) {
       shared.release();

@@ -6,6 +6,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.unix.Buffer;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.List;
 
 /**
  * Holds the replies of one turn of an epoll event loop until its flush, and sends them straight to
@@ -35,6 +36,16 @@ final class StagingBuffer {
     int from = bytes.position();
     for (int i = 0; i < reply.chunks(); i++) {
       bytes.put(reply.chunk(i), 0, reply.chunkLength(i));
+    }
+    ranges++;
+    return from;
+  }
+
+  /** As {@link #add(ReplyWriter)}, for encoded messages. */
+  int add(List<byte[]> frames) {
+    int from = bytes.position();
+    for (int i = 0; i < frames.size(); i++) {
+      bytes.put(frames.get(i));
     }
     ranges++;
     return from;
