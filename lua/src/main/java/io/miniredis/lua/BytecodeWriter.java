@@ -27,6 +27,10 @@ class BytecodeWriter {
 
   void finish() {
     proto.code = Arrays.copyOf(code, pc);
+    proto.opcodes = new byte[pc];
+    for (int i = 0; i < pc; i++) {
+      proto.opcodes[i] = (byte) Opcode.op(code[i]);
+    }
     proto.lines = Arrays.copyOf(lines, pc);
     proto.operandNames = Arrays.copyOf(operandNames, pc);
     proto.constants = constants.toArray();

@@ -2,6 +2,10 @@ package io.miniredis.lua;
 
 import static io.miniredis.lua.LuaThread.UNBOXED;
 import static io.miniredis.lua.Nil.NIL;
+import static io.miniredis.lua.Opcode.a;
+import static io.miniredis.lua.Opcode.b;
+import static io.miniredis.lua.Opcode.c;
+import static io.miniredis.lua.Opcode.op;
 
 /**
  * Executes bytecode.
@@ -9,6 +13,10 @@ import static io.miniredis.lua.Nil.NIL;
  * <p>One call of {@link #execute} runs a Lua function and all Lua functions that it calls. It has
  * only the short instructions; each longer one is an {@link Operation}. Registers are read through
  * a local variable, which must be reloaded after everything that may grow the stack.
+ *
+ * <p>The dispatch reads only the opcode, and each case loads its instruction from another array.
+ * The JIT compiler would otherwise decode the operands of all cases before each dispatch, and spill
+ * them to memory.
  */
 final class Interpreter extends Operators {
   private static final int YIELDED = -1;
@@ -30,11 +38,11 @@ final class Interpreter extends Operators {
   int resume(int from, int n) {
     Frame f = t.frames[t.depth - 1];
     long call = f.closure.proto.code[f.pc - 1];
-    int at = f.base + Opcode.a(call);
+    int at = f.base + a(call);
     t.ensure(at + n + 1);
     t.move(from, at, n);
-    boolean tail = Opcode.op(call) == Opcode.TAILCALL;
-    spread(at, n, tail ? 0 : Opcode.c(call));
+    boolean tail = op(call) == Opcode.TAILCALL;
+    spread(at, n, tail ? 0 : c(call));
     return execute();
   }
 
@@ -53,97 +61,138 @@ final class Interpreter extends Operators {
     Frame f = t.frames[t.depth - 1];
     int pc = f.pc;
     try {
+      frames:
       while (true) {
-        Closure closure = f.closure;
-        Proto p = closure.proto;
+        Proto p = f.closure.proto;
+        byte[] opcodes = p.opcodes;
         long[] code = p.code;
         Object[] k = p.constants;
         int base = f.base;
         pc = f.pc;
         t.top = base + p.maxStack;
         Object[] s = t.stack;
-        boolean sameFrame = true;
-        while (sameFrame) {
-          long i = code[pc++];
-          int a = base + Opcode.a(i);
-          int b = Opcode.b(i);
-          int c = Opcode.c(i);
-          switch (Opcode.op(i)) {
-            case Opcode.MOVE -> t.move(base + b, a);
-            case Opcode.LOADK -> s[a] = k[b];
-            case Opcode.LOADBOOL -> {
-              s[a] = b != 0;
-              pc += c;
+        while (true) {
+          int at = pc++;
+          switch (opcodes[at]) {
+            case Opcode.MOVE -> {
+              long i = code[at];
+              t.move(base + b(i), base + a(i));
             }
-            case Opcode.GETUPVAL -> s[a] = closure.upvalues[b].value;
-            case Opcode.SETUPVAL -> closure.upvalues[b].value = t.get(a);
-            case Opcode.NEWCAPTURED -> s[a] = new Upvalue(t.get(a));
-            case Opcode.GETCAPTURED -> s[a] = ((Upvalue) s[base + b]).value;
-            case Opcode.SETCAPTURED ->
-                ((Upvalue) s[a]).value =
-                    (b & Opcode.CONSTANT) != 0 ? k[b & Opcode.MAX_BC] : t.get(base + b);
+            case Opcode.LOADK -> {
+              long i = code[at];
+              s[base + a(i)] = k[b(i)];
+            }
+            case Opcode.LOADBOOL -> {
+              long i = code[at];
+              s[base + a(i)] = b(i) != 0;
+              pc += c(i);
+            }
+            case Opcode.GETUPVAL -> {
+              long i = code[at];
+              s[base + a(i)] = f.closure.upvalues[b(i)].value;
+            }
+            case Opcode.SETUPVAL -> {
+              long i = code[at];
+              f.closure.upvalues[b(i)].value = t.get(base + a(i));
+            }
+            case Opcode.NEWCAPTURED -> {
+              int a = base + a(code[at]);
+              s[a] = new Upvalue(t.get(a));
+            }
+            case Opcode.GETCAPTURED -> {
+              long i = code[at];
+              s[base + a(i)] = ((Upvalue) s[base + b(i)]).value;
+            }
+            case Opcode.SETCAPTURED -> {
+              long i = code[at];
+              ((Upvalue) s[base + a(i)]).value = boxed(operand(s, k, base, b(i)), base + b(i));
+            }
             case Opcode.ADD, Opcode.SUB, Opcode.MUL, Opcode.DIV, Opcode.MOD, Opcode.POW -> {
-              Object x = (b & Opcode.CONSTANT) != 0 ? k[b & Opcode.MAX_BC] : s[base + b];
-              Object y = (c & Opcode.CONSTANT) != 0 ? k[c & Opcode.MAX_BC] : s[base + c];
-              if (isNumber(x) && isNumber(y)) {
-                t.set(a, compute(Opcode.op(i), valueOf(x, base + b), valueOf(y, base + c)));
+              long i = code[at];
+              double x = numberOrNaN(operand(s, k, base, b(i)), base + b(i));
+              double y = numberOrNaN(operand(s, k, base, c(i)), base + c(i));
+              if (Double.isNaN(x) || Double.isNaN(y)) {
+                s = perform(f, at);
               } else {
-                Operation.perform(this, f, pc - 1);
-                s = t.stack;
+                t.set(base + a(i), compute(op(i), x, y));
               }
             }
             case Opcode.GETGLOBAL -> {
-              Object value = field(rt.globals(), k[b], p, pc - 1);
+              long i = code[at];
+              Object value = field(rt.globals(), k[b(i)], p, at);
               s = t.stack;
-              s[a] = value;
+              s[base + a(i)] = value;
             }
             case Opcode.GETFIELD -> {
-              Object value = field(t.get(base + b), k[c], p, pc - 1);
+              long i = code[at];
+              Object value = field(t.get(base + b(i)), k[c(i)], p, at);
               s = t.stack;
-              s[a] = value;
+              s[base + a(i)] = value;
             }
-            case Opcode.NOT -> s[a] = !truth(s[base + b]);
+            case Opcode.GETTABLE -> {
+              long i = code[at];
+              double key = numberOrNaN(operand(s, k, base, c(i)), base + c(i));
+              if (s[base + b(i)] instanceof LuaTable table && table.isPlainElement(key)) {
+                s[base + a(i)] = table.get((int) key);
+              } else {
+                s = perform(f, at);
+              }
+            }
+            case Opcode.SETTABLE -> {
+              long i = code[at];
+              double key = numberOrNaN(operand(s, k, base, b(i)), base + b(i));
+              if (s[base + a(i)] instanceof LuaTable table && table.isPlainElement(key)) {
+                table.set((int) key, boxed(operand(s, k, base, c(i)), base + c(i)));
+              } else {
+                s = perform(f, at);
+              }
+            }
+            case Opcode.NOT -> {
+              long i = code[at];
+              s[base + a(i)] = !truth(s[base + b(i)]);
+            }
             case Opcode.JMP -> {
-              int by = Opcode.jump(i);
+              int by = Opcode.jump(code[at]);
               pc += by;
               if (by < 0 && --rt.fuel < 0) {
                 s = refuel();
               }
             }
             case Opcode.EQ, Opcode.LT, Opcode.LE -> {
-              Object x = (b & Opcode.CONSTANT) != 0 ? k[b & Opcode.MAX_BC] : s[base + b];
-              Object y = (c & Opcode.CONSTANT) != 0 ? k[c & Opcode.MAX_BC] : s[base + c];
+              long i = code[at];
+              Object x = operand(s, k, base, b(i));
+              Object y = operand(s, k, base, c(i));
               boolean holds =
                   isNumber(x) && isNumber(y)
-                      ? compare(Opcode.op(i), valueOf(x, base + b), valueOf(y, base + c))
-                      : compareOthers(
-                          Opcode.op(i),
-                          x == UNBOXED ? t.get(base + b) : x,
-                          y == UNBOXED ? t.get(base + c) : y);
-              if (holds != (a != base)) {
+                      ? compare(op(i), numberOrNaN(x, base + b(i)), numberOrNaN(y, base + c(i)))
+                      : compareOthers(op(i), boxed(x, base + b(i)), boxed(y, base + c(i)));
+              if (holds != (a(i) != 0)) {
                 pc++;
               }
               s = t.stack;
             }
             case Opcode.TEST -> {
-              if (truth(s[a]) != (b != 0)) {
+              long i = code[at];
+              if (truth(s[base + a(i)]) != (b(i) != 0)) {
                 pc++;
               }
             }
             case Opcode.CALL -> {
-              int args = b == 0 ? t.openTop - a - 1 : b - 1;
+              long i = code[at];
+              int a = base + a(i);
+              int args = countFrom(a + 1, i);
               Object callee = s[a];
               if (!(callee instanceof LuaFunction)) {
-                args = insertCallable(a, args, p.operandName(pc - 1, 0));
+                args = insertCallable(a, args, p.operandName(at, 0));
                 callee = t.stack[a];
               }
               if (callee instanceof Closure called) {
                 f.pc = pc;
-                f = t.enter(called, a, args, c);
-                sameFrame = false;
+                f = t.enter(called, a, args, c(i));
                 if (--rt.fuel < 0) {
-                  s = refuel();
+                  refuel();
                 }
+                continue frames;
               } else {
                 int n = t.callBuiltin((Builtin) callee, a, args);
                 if (n < 0) {
@@ -151,27 +200,28 @@ final class Interpreter extends Operators {
                   return YIELDED;
                 }
                 s = t.stack;
-                if (c != 2 || n == 0) {
-                  spread(a, n, c);
+                if (c(i) != 2 || n == 0) {
+                  spread(a, n, c(i));
                 }
               }
             }
             case Opcode.TAILCALL -> {
-              int args = b == 0 ? t.openTop - a - 1 : b - 1;
+              long i = code[at];
+              int a = base + a(i);
+              int args = countFrom(a + 1, i);
               Object callee = s[a];
               if (!(callee instanceof LuaFunction)) {
-                args = insertCallable(a, args, p.operandName(pc - 1, 0));
+                args = insertCallable(a, args, p.operandName(at, 0));
                 callee = t.stack[a];
               }
               if (callee instanceof Closure called) {
-                s = t.stack;
                 t.move(a, f.result, args + 1);
                 t.prepare(f, called, f.result, args);
                 f.tail = true;
-                sameFrame = false;
                 if (--rt.fuel < 0) {
-                  s = refuel();
+                  refuel();
                 }
+                continue frames;
               } else {
                 int n = t.callBuiltin((Builtin) callee, a, args);
                 if (n < 0) {
@@ -183,7 +233,9 @@ final class Interpreter extends Operators {
               }
             }
             case Opcode.RETURN -> {
-              int n = b == 0 ? t.openTop - a : b - 1;
+              long i = code[at];
+              int a = base + a(i);
+              int n = countFrom(a, i);
               int to = f.result;
               t.move(a, to, n);
               t.depth--;
@@ -192,9 +244,11 @@ final class Interpreter extends Operators {
               }
               spread(to, n, f.wanted);
               f = t.frames[t.depth - 1];
-              sameFrame = false;
+              continue frames;
             }
             case Opcode.FORLOOP -> {
+              long i = code[at];
+              int a = base + a(i);
               double[] numbers = t.numbers;
               double step = numbers[a + 2];
               double x = numbers[a] + step;
@@ -209,7 +263,7 @@ final class Interpreter extends Operators {
               }
             }
             default -> {
-              pc += Operation.perform(this, f, pc - 1);
+              pc += Operation.perform(this, f, at);
               s = t.stack;
             }
           }
@@ -224,6 +278,12 @@ final class Interpreter extends Operators {
     }
   }
 
+  /** Runs the general case of an instruction. Returns the stack, which may have moved. */
+  private Object[] perform(Frame f, int pc) {
+    Operation.perform(this, f, pc);
+    return t.stack;
+  }
+
   /** Returns the stack, which has moved. */
   private Object[] refuel() {
     rt.refuel();
@@ -232,7 +292,7 @@ final class Interpreter extends Operators {
 
   private void addPosition(LuaError e, Frame f, int pc) {
     Proto p = f.closure.proto;
-    int op = Opcode.op(p.code[Math.max(pc, 0)]);
+    int op = op(p.code[Math.max(pc, 0)]);
     boolean calling = op == Opcode.CALL || op == Opcode.TAILCALL || op == Opcode.TFORLOOP;
     Proto caller = null;
     int callerPc = 0;
@@ -244,13 +304,28 @@ final class Interpreter extends Operators {
     e.addPosition(p, Math.max(pc, 0), calling, f.entry || f.tail, caller, callerPc);
   }
 
+  /** The number of values that a call or return passes, which begin in a slot. */
+  private int countFrom(int slot, long instruction) {
+    return b(instruction) == 0 ? t.openTop - slot : b(instruction) - 1;
+  }
+
+  /** A constant, or the content of a register, which may be {@link LuaThread#UNBOXED}. */
+  private static Object operand(Object[] stack, Object[] constants, int base, int index) {
+    return (index & Opcode.CONSTANT) != 0 ? constants[index & Opcode.MAX_BC] : stack[base + index];
+  }
+
+  /** The value of an operand. The slot counts only if it is unboxed. */
+  private Object boxed(Object operand, int slot) {
+    return operand == UNBOXED ? t.get(slot) : operand;
+  }
+
   private static boolean isNumber(Object operand) {
     return operand == UNBOXED || operand instanceof Double;
   }
 
-  /** The value of an operand that is a number. The slot counts only if it is unboxed. */
-  private double valueOf(Object number, int slot) {
-    return number == UNBOXED ? t.numbers[slot] : (Double) number;
+  /** The value of an operand; NaN if it is no number. The slot counts only if it is unboxed. */
+  private double numberOrNaN(Object operand, int slot) {
+    return operand == UNBOXED ? t.numbers[slot] : operand instanceof Double d ? d : Double.NaN;
   }
 
   private static boolean compare(int op, double x, double y) {

@@ -12,6 +12,7 @@ public final class LuaString implements Comparable<LuaString> {
   final byte[] bytes;
   private int hash;
   private boolean hashed;
+  char node; // where a table last had this key: a hint, which fits into the object's padding
 
   private LuaString(byte[] bytes) {
     this.bytes = bytes;

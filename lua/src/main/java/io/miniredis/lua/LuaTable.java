@@ -147,6 +147,11 @@ public final class LuaTable {
 
   /** Gets a key that is a constant of a program. The table then finds it again by its identity. */
   Object getField(LuaString name) {
+    int i = name.node;
+    return i < keys.length && keys[i] == name ? values[i] : findField(name);
+  }
+
+  private Object findField(LuaString name) {
     int i = findString(name);
     if (i < 0) {
       return NIL;
@@ -154,6 +159,7 @@ public final class LuaTable {
     if (keys[i] != name) {
       keys[i] = name;
     }
+    name.node = (char) i;
     return values[i];
   }
 
@@ -255,6 +261,12 @@ public final class LuaTable {
       throw LuaError.runtime("table index is nil");
     }
     put(key, value);
+  }
+
+  /** Whether a key lies in the array part, and no metamethod or protection applies to it. */
+  boolean isPlainElement(double key) {
+    int k = (int) key;
+    return k == key && k >= 1 && k <= array.length && meta == null && !readOnly;
   }
 
   /** Sets a value even if the table is read-only. */

@@ -85,7 +85,7 @@ enum Operation {
       return 1;
     }
   },
-  /** For operands that are not both numbers. */
+  /** For operands that are not both numbers, and for NaN. */
   ARITHMETIC(Opcode.ADD, Opcode.SUB, Opcode.MUL, Opcode.DIV, Opcode.MOD, Opcode.POW) {
     @Override
     int run(Operators ops, Frame f, int pc, long i) {

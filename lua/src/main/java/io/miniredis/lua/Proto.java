@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 final class Proto {
   final String source; // chunk name with its prefix character: "@user_script"
   long[] code = {};
+  byte[] opcodes = {}; // of each instruction, for the dispatch
   int[] lines = {}; // line of each instruction
   Object[] constants = {};
   Proto[] protos = {};
