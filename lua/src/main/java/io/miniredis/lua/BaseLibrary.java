@@ -253,9 +253,13 @@ final class BaseLibrary {
     LuaFunction reader = t.function(1);
     LuaString name = t.arg(2) == NIL ? LuaString.of("=(load)") : t.string(2);
     LuaBuffer all = new LuaBuffer(t.rt);
+    LuaThread.Mark mark = t.mark();
     int held = t.rt.retain(all);
     try {
       readAll(t, reader, all);
+    } catch (LuaError e) {
+      t.restore(mark);
+      return t.ret(NIL, e.value());
     } finally {
       t.rt.release(held);
     }
@@ -268,11 +272,11 @@ final class BaseLibrary {
       if (part == NIL || (part instanceof LuaString s && s.length() == 0)) {
         return;
       }
-      if (!(part instanceof LuaString s)) {
+      if (!Operators.isText(part)) {
         throw LuaError.of("reader function must return a string");
       }
       t.rt.burn(1);
-      all.write(s.bytes);
+      all.write(Operators.text(part).bytes);
     }
   }
 

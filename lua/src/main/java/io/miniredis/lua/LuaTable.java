@@ -248,19 +248,17 @@ public final class LuaTable {
     if (readOnly) {
       checkWritable();
     }
-    if (key instanceof Double d) {
-      int k = (int) d.doubleValue();
-      if (k == d) {
-        put(k, value);
-        return;
-      }
-      if (d.isNaN()) {
-        throw LuaError.runtime("table index is NaN");
-      }
-    } else if (key == NIL) {
+    checkKey(key);
+    put(key, value);
+  }
+
+  static void checkKey(Object key) {
+    if (key == NIL) {
       throw LuaError.runtime("table index is nil");
     }
-    put(key, value);
+    if (key instanceof Double d && d.isNaN()) {
+      throw LuaError.runtime("table index is NaN");
+    }
   }
 
   /** Whether a key lies in the array part, and no metamethod or protection applies to it. */
@@ -295,6 +293,10 @@ public final class LuaTable {
   }
 
   private void put(Object key, Object value) {
+    if (key instanceof Double d && d >= 1 && (int) d.doubleValue() == d) { // -0 keeps its sign
+      put((int) d.doubleValue(), value);
+      return;
+    }
     int i = find(key);
     if (i < 0) {
       insert(key, value);
@@ -315,11 +317,7 @@ public final class LuaTable {
       int free = freeNode();
       if (free < 0) {
         rehash(key);
-        if (key instanceof Double d && (int) d.doubleValue() == d) {
-          put((int) d.doubleValue(), value);
-        } else {
-          put(key, value);
-        }
+        put(key, value);
         return;
       }
       int other = position(keys[at]);
@@ -463,12 +461,7 @@ public final class LuaTable {
     }
     for (int i = oldKeys.length - 1; i >= 0; i--) {
       if (oldValues[i] != NIL) {
-        Object key = oldKeys[i];
-        if (key instanceof Double d && (int) d.doubleValue() == d) {
-          put((int) d.doubleValue(), oldValues[i]);
-        } else {
-          put(key, oldValues[i]);
-        }
+        put(oldKeys[i], oldValues[i]);
       }
     }
   }

@@ -100,6 +100,7 @@ class Operators {
       Object handler;
       if (o instanceof LuaTable l) {
         l.checkWritable();
+        LuaTable.checkKey(key);
         LuaTable meta = l.meta;
         handler = meta == null ? NIL : meta.get(Metamethods.NEWINDEX);
         if (handler == NIL || l.get(key) != NIL) {
@@ -266,7 +267,7 @@ class Operators {
 
   // ---- strings
 
-  private static boolean isText(Object o) {
+  static boolean isText(Object o) {
     return o instanceof LuaString || o instanceof Double;
   }
 

@@ -100,7 +100,7 @@ class LuaQuotaTest {
         "return string.format('%q', string.rep('\\0', 3e6))",
         "local s = string.rep('x', 1e6) local t = {} for i = 1, 100 do t[i] = s end return"
             + " table.concat(t)",
-        "return load(function() return string.rep('x ', 1e5) end)",
+        "return assert(load(function() return string.rep('x ', 1e5) end))",
         "return assert(loadstring(string.rep('x=1 ', 1e6)))",
         "local t = {} local s = string.rep('x=1 ', 5000) for i = 1, 1e3 do t[i] ="
             + " assert(loadstring(s)) end"

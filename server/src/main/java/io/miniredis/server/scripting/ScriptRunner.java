@@ -156,7 +156,10 @@ final class ScriptRunner {
   static String line(LuaError e) {
     Object value = e.value();
     if (value instanceof LuaTable t) {
-      return t.get(ReplyToLua.ERR) instanceof LuaString s ? s.toString() : "ERR unknown error";
+      Object line = t.get(ReplyToLua.ERR);
+      return line instanceof LuaString || line instanceof Double
+          ? ReadOnlyGlobals.text(line)
+          : "ERR unknown error";
     }
     return "ERR " + ReadOnlyGlobals.text(value);
   }
