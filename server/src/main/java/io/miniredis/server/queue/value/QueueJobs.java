@@ -204,9 +204,14 @@ final class QueueJobs {
    * QueueValue#forEach} describes the order.
    */
   void forEach(JobState state, long start, long count, Consumer<QueueJob> visitor) {
-    JobPager page = new JobPager(state, start, count, visitor);
+    // A short page must not search the timers of the other states for more jobs.
+    long length = Math.min(count(state) - start, count);
+    if (length <= 0) {
+      return;
+    }
+    JobPager page = new JobPager(state, start, length, visitor);
     TimerWheel w = wheel;
-    int max = (int) (Math.min(count(state) - start, count) + start);
+    int max = (int) (start + length);
     if (state == JobState.READY) {
       forEachReady(
           ready,

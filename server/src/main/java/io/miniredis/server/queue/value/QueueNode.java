@@ -65,28 +65,31 @@ public abstract class QueueNode extends RecordTable.Holder {
     sort(node -> node.due);
   }
 
-  /** Sorts the list headed by this node by the given key; nodes with equal keys stay in order. */
+  /**
+   * Sorts the list headed by this node by the given key; nodes with equal keys stay in order. Only
+   * the nodes that follow one with a greater key are moved, so a nearly sorted list is cheap.
+   */
   final void sort(ToLongFunction<QueueNode> number) {
-    if (isSorted(number)) {
-      return;
-    }
-    List<QueueNode> nodes = new ArrayList<>();
+    List<QueueNode> misplaced = new ArrayList<>();
+    long greatest = Long.MIN_VALUE;
     for (QueueNode node = after; node != this; node = node.after) {
-      nodes.add(node);
+      long key = number.applyAsLong(node);
+      if (key < greatest) {
+        misplaced.add(node);
+      } else {
+        greatest = key;
+      }
     }
-    nodes.sort(Comparator.comparingLong(number));
-    before = this;
-    after = this;
-    nodes.forEach(this::precededBy);
-  }
-
-  private boolean isSorted(ToLongFunction<QueueNode> number) {
-    QueueNode node = after;
-    while (node != this
-        && (node.after == this || number.applyAsLong(node) <= number.applyAsLong(node.after))) {
-      node = node.after;
+    misplaced.forEach(QueueNode::leave);
+    misplaced.sort(Comparator.comparingLong(number));
+    QueueNode successor = after;
+    for (QueueNode node : misplaced) {
+      long key = number.applyAsLong(node);
+      while (number.applyAsLong(successor) <= key) { // ends at the greatest key, if not before
+        successor = successor.after;
+      }
+      successor.precededBy(node);
     }
-    return node == this;
   }
 
   /** Moves all nodes of another list to the end of this one. Both nodes are heads. */

@@ -479,8 +479,8 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
   /**
    * Visits the jobs in a state: ready ones in the order of taking, but those that have lost a lease
    * or wait for their group after the others; delayed and leased ones by time, dead ones by time of
-   * death. The time is proportional to {@code start} and {@code count}; for delayed and leased
-   * jobs, to the total number of both.
+   * death. The time is proportional to {@code start} and {@code count}; for delayed and leased jobs
+   * whose times were not set in ascending order, at worst to the total number of both.
    *
    * @param start the number of jobs to skip
    */

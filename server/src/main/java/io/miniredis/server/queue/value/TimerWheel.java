@@ -13,6 +13,10 @@ import org.jspecify.annotations.Nullable;
  * node is at the level of the highest digit (of six bits) in which its time differs from the
  * wheel's. When the wheel's time reaches a slot of a higher level, its nodes move down, so each
  * node moves only a few times. Times are signed ticks with any origin.
+ *
+ * <p>Timers need no order within a slot, but pages of jobs do. The head of a slot records in its
+ * {@link QueueNode#due} whether the slot is {@link #SORTED}, so that a page is a plain walk.
+ * Sorting is stable, and so does not change the order in which timers fire.
  */
 final class TimerWheel {
   private static final int BITS = 6;
@@ -21,6 +25,17 @@ final class TimerWheel {
   private static final long BYTES = 16 + 48 + 2L * (16 + 8 * LEVELS) + QueueNode.END_BYTES;
   private static final long LEVEL_BYTES = 16 + 4L * SLOTS;
   private static final int NONE = -1;
+
+  /** No node is earlier than this, so the first one of a slot is in order. */
+  private static final long SORTED = Long.MIN_VALUE;
+
+  private static final long UNSORTED = Long.MAX_VALUE;
+
+  /**
+   * A slot is sorted if at most this part of it is misplaced, or if a page reaches beyond this
+   * part. Otherwise it is far cheaper to select the first jobs.
+   */
+  private static final int SORTING_SHARE = 16;
 
   private final @Nullable QueueNode[] @Nullable [] slots = new QueueNode[LEVELS][];
   private final long[] filled = new long[LEVELS]; // a bit may stay set after its slot was emptied
@@ -32,6 +47,7 @@ final class TimerWheel {
 
   TimerWheel(long now) {
     time = now;
+    due.due = UNSORTED;
   }
 
   long bytes() {
@@ -120,31 +136,38 @@ final class TimerWheel {
     }
   }
 
-  /**
-   * Feeds the jobs of a slot to a pager. They need no sorting if all come before the page, or if
-   * they are in order, as leases of one length are.
-   */
-  private static void show(QueueNode end, JobPager page) {
-    if (page.isComplete()) {
-      return;
+  /** Feeds the jobs of a slot, or the due ones, to a pager. */
+  private void show(QueueNode end, JobPager page) {
+    if (end.due == SORTED) {
+      page.walk(end, true);
+    } else if (!page.isComplete()) {
+      showUnsorted(end, page);
     }
+  }
+
+  private void showUnsorted(QueueNode end, JobPager page) {
+    int nodes = 0;
     int jobs = 0;
+    int misplaced = 0;
     long latest = Long.MIN_VALUE;
-    boolean isSorted = true;
     for (QueueNode node = end.after; node != end; node = node.after) {
-      if (page.wants(node)) {
-        jobs++;
-        isSorted &= node.due >= latest;
-        latest = node.due;
-      }
+      misplaced += node.due < latest ? 1 : 0;
+      latest = Math.max(latest, node.due);
+      nodes++;
+      jobs += page.wants(node) ? 1 : 0;
     }
     if (page.skips(jobs)) {
       return;
     }
-    if (isSorted) {
+    int needed = page.needed(jobs);
+    int few = nodes / SORTING_SHARE;
+    // The due nodes fire in the order of their list, which a page must not change.
+    if (end != due && (misplaced <= few || needed > few)) {
+      end.sort();
+      end.due = SORTED;
       page.walk(end, true);
     } else {
-      earliest(end, page, page.needed(jobs)).forEach(page);
+      earliest(end, page, needed).forEach(page);
     }
   }
 
@@ -179,7 +202,11 @@ final class TimerWheel {
     int slot = digit(node.due, level);
     filled[level] |= 1L << slot;
     levels |= 1 << level;
-    slot(level, slot).precededBy(node);
+    QueueNode end = slot(level, slot);
+    if (node.due < end.before.due) {
+      end.due = end.isAlone() ? SORTED : UNSORTED;
+    }
+    end.precededBy(node);
   }
 
   private QueueNode slot(int level, int slot) {
@@ -192,6 +219,7 @@ final class TimerWheel {
     QueueNode end = ring[slot];
     if (end == null) {
       end = QueueNode.end();
+      end.due = SORTED;
       ring[slot] = end;
       bytes += QueueNode.END_BYTES;
     }
