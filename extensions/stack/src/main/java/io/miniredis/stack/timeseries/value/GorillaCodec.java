@@ -21,6 +21,9 @@ final class GorillaCodec {
   private static final int WIDTH_FIELD = 6;
   private static final int WORD_SHIFT = Integer.numberOfTrailingZeros(Long.SIZE);
 
+  /** Room for a late sample, and for those that are usually encoded again after it. */
+  private static final int SPARE_WORDS = 16;
+
   /** The greatest length of a sample. */
   static final int MAX_BITS = MAX_ONES + 2 + LEADING_FIELD + WIDTH_FIELD + 2 * Long.SIZE;
 
@@ -52,8 +55,11 @@ final class GorillaCodec {
 
   /** A writer that continues independently, without spare capacity. */
   GorillaCodec copy() {
-    GorillaCodec copy =
-        new GorillaCodec(Arrays.copyOf(words, wordsFor(position)), timestamp, value, compresses);
+    return continuedIn(Arrays.copyOf(words, wordsFor(position)));
+  }
+
+  private GorillaCodec continuedIn(long[] copied) {
+    GorillaCodec copy = new GorillaCodec(copied, timestamp, value, compresses);
     copy.position = position;
     copy.takeStateOf(this);
     return copy;
@@ -146,12 +152,12 @@ final class GorillaCodec {
   }
 
   /**
-   * Reads all samples before a time, and returns whether the next one has that time.
+   * Reads the samples before a time, and returns whether the next one has that time.
    *
-   * @param source the writer of the samples
+   * @param limit the position at or beyond which no further sample is read
    */
-  boolean skipTo(long time, GorillaCodec source) {
-    while (position < source.position) {
+  boolean skipTo(long time, long limit) {
+    while (position < limit) {
       long start = position;
       long lastTimestamp = timestamp;
       long lastInterval = interval;
@@ -170,33 +176,55 @@ final class GorillaCodec {
 
   /** A writer that continues after what this reader has read. */
   GorillaCodec writer() {
-    GorillaCodec writer = copy();
+    int used = wordsFor(position);
+    long[] kept = new long[used + SPARE_WORDS];
+    System.arraycopy(words, 0, kept, 0, used);
     if (position % Long.SIZE != 0) {
-      int last = writer.words.length - 1;
-      writer.words[last] = lowest(writer.words[last], (int) (position % Long.SIZE));
+      kept[used - 1] = lowest(kept[used - 1], (int) (position % Long.SIZE));
     }
-    return writer;
+    return continuedIn(kept);
   }
 
   /**
-   * Writes the samples that a reader has not read yet. Once both are in the same state, their bits
-   * are copied.
+   * Writes the samples that a reader has not read yet, until both are in the same state. The bits
+   * of the others can be {@linkplain #copyRest copied}.
    *
    * @param source the writer of those samples
    */
-  void writeRest(GorillaCodec reader, GorillaCodec source) {
+  void catchUp(GorillaCodec reader, GorillaCodec source) {
     while (reader.position < source.position && !isInStateOf(reader)) {
       reader.read();
       write(reader.timestamp, reader.value);
     }
-    if (reader.position < source.position) {
-      words = Arrays.copyOf(words, wordsFor(position + source.position - reader.position));
-      while (reader.position < source.position) {
-        int count = (int) Math.min(Long.SIZE, source.position - reader.position);
-        put(reader.take(count), count);
-      }
-      takeStateOf(source);
+  }
+
+  /** Copies the bits that a reader has not read yet, and frees the spare capacity. */
+  void copyRest(GorillaCodec reader, GorillaCodec source) {
+    long left = source.position - reader.position;
+    words = Arrays.copyOf(words, wordsFor(position + left));
+    if (left == 0) {
+      return;
     }
+    int unaligned = (int) Math.min(left, Long.SIZE - position % Long.SIZE);
+    put(reader.take(unaligned), unaligned);
+    if (left > unaligned) {
+      copyWords(source.words, reader.position, wordsFor(position));
+    }
+    position += left - unaligned;
+    takeStateOf(source);
+  }
+
+  /** Fills the words from an index on with the bits from a position on. */
+  private void copyWords(long[] source, long from, int first) {
+    long[] target = words;
+    int last = target.length - 1;
+    int distance = (int) (from >>> WORD_SHIFT) - first;
+    int shift = (int) from & (Long.SIZE - 1);
+    for (int word = first; word < last; word++) {
+      target[word] = join(source[word + distance], source[word + distance + 1], shift);
+    }
+    // A writer leaves zeros after its last bit, so this needs no mask.
+    target[last] = bitsAt(source, from + (long) Long.SIZE * (last - first));
   }
 
   private boolean isInStateOf(GorillaCodec other) {
@@ -230,13 +258,22 @@ final class GorillaCodec {
     position += count;
   }
 
-  /** The next 64 bits, with zeros beyond the last word. */
   private long peek() {
+    return bitsAt(words, position);
+  }
+
+  /** The 64 bits from a position on, with zeros beyond the last word. */
+  private static long bitsAt(long[] words, long position) {
     int word = (int) (position >>> WORD_SHIFT);
     int used = (int) position & (Long.SIZE - 1);
     long next = word + 1 < words.length ? words[word + 1] : 0;
+    return join(words[word], next, used);
+  }
+
+  /** The 64 bits of two words that follow the lowest {@code skipped} ones. */
+  private static long join(long low, long high, int skipped) {
     // Two shifts, because Java takes a distance of 64 for 0.
-    return (words[word] >>> used) | (next << 1 << (Long.SIZE - 1 - used));
+    return (low >>> skipped) | (high << 1 << (Long.SIZE - 1 - skipped));
   }
 
   private long take(int count) {

@@ -20,6 +20,7 @@ public final class SampleChunk {
   private long lastTimestamp;
   private double lastValue;
   private int size = 1;
+  private Checkpoints checkpoints = Checkpoints.NONE;
 
   /** Makes a chunk of one sample. */
   SampleChunk(long timestamp, double value, boolean isCompressed) {
@@ -35,11 +36,12 @@ public final class SampleChunk {
 
   /** A copy without spare capacity. */
   SampleChunk copy() {
-    return copy(writer, size);
+    return copy(writer.copy(), size, checkpoints);
   }
 
-  private SampleChunk copy(GorillaCodec encoded, int samples) {
-    SampleChunk copy = new SampleChunk(encoded.copy(), firstTimestamp);
+  private SampleChunk copy(GorillaCodec encoded, int samples, Checkpoints ofEncoded) {
+    SampleChunk copy = new SampleChunk(encoded, firstTimestamp);
+    copy.checkpoints = ofEncoded;
     copy.lastTimestamp = lastTimestamp;
     copy.lastValue = lastValue;
     copy.size = samples;
@@ -68,7 +70,9 @@ public final class SampleChunk {
   }
 
   long heapBytes() {
-    return OVERHEAD + HeapSize.ofContent((long) writer.words.length * Long.BYTES);
+    return OVERHEAD
+        + HeapSize.ofContent((long) writer.words.length * Long.BYTES)
+        + checkpoints.heapBytes();
   }
 
   boolean isFull(int chunkSize) {
@@ -90,8 +94,8 @@ public final class SampleChunk {
     if (time < firstTimestamp || time >= lastTimestamp) {
       return time == lastTimestamp ? last() : null;
     }
-    GorillaCodec reader = writer.reader(firstTimestamp, 0);
-    if (!reader.skipTo(time, writer)) {
+    GorillaCodec reader = readerBefore(time);
+    if (!reader.skipTo(time, writer.position)) {
       return null;
     }
     reader.read();
@@ -100,15 +104,37 @@ public final class SampleChunk {
 
   /** Returns a copy with a new or changed sample, from the first time to before the last. */
   SampleChunk with(Sample sample) {
-    GorillaCodec reader = writer.reader(firstTimestamp, 0);
-    boolean exists = reader.skipTo(sample.timestamp(), writer);
+    long time = sample.timestamp();
+    GorillaCodec reader = readerBefore(time);
+    Checkpoints passed = checkpoints.before(time);
+    boolean exists = skipTo(time, reader, passed);
     GorillaCodec changed = reader.writer();
-    changed.write(sample.timestamp(), Double.doubleToLongBits(sample.value()));
+    changed.write(time, Double.doubleToLongBits(sample.value()));
     if (exists) {
       reader.read();
     }
-    changed.writeRest(reader, writer);
-    return copy(changed, exists ? size : size + 1);
+    changed.catchUp(reader, writer);
+    passed.addMoved(checkpoints, reader.position, changed.position);
+    changed.copyRest(reader, writer);
+    return copy(changed, exists ? size : size + 1, passed.orNone());
+  }
+
+  private GorillaCodec readerBefore(long time) {
+    GorillaCodec reader = writer.reader(firstTimestamp, 0);
+    checkpoints.seek(reader, time);
+    return reader;
+  }
+
+  /** As {@link GorillaCodec#skipTo}, and records checkpoints on the way. */
+  private boolean skipTo(long time, GorillaCodec reader, Checkpoints passed) {
+    while (true) {
+      long next = reader.position + Checkpoints.SPACING;
+      boolean exists = reader.skipTo(time, Math.min(next, writer.position));
+      if (reader.position < next) {
+        return exists;
+      }
+      passed.add(reader);
+    }
   }
 
   DecodedChunk decode() {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Random;
 import java.util.TreeMap;
@@ -92,6 +93,38 @@ class TimeSeriesValueTest {
       assertThat(chunk.dataBytes())
           .isEqualTo(samples.encode(0, samples.size(), isCompressed).dataBytes());
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void checkpointsStayValidThroughLateSamplesAppendsAndCopies(boolean isCompressed) {
+    NavigableMap<Long, Sample> model = new TreeMap<>(Map.of(0L, new Sample(0, 0)));
+    SampleChunk chunk = new SampleChunk(0, 0, isCompressed);
+    for (int step = 0; step < 3000; step++) {
+      long last = chunk.lastTimestamp();
+      if (step < 300 || random.nextInt(4) == 0) {
+        Sample next = new Sample(last + 1 + random.nextInt(3), anyValue());
+        model.put(next.timestamp(), next);
+        chunk = random.nextBoolean() ? chunk : chunk.copy();
+        chunk.putLast(next.timestamp(), next.value());
+        continue;
+      }
+      SampleChunk before = chunk;
+      Sample late = new Sample(random.nextLong(last), anyValue());
+      chunk = chunk.with(late);
+      assertThat(before.at(late.timestamp())).isEqualTo(model.put(late.timestamp(), late));
+      long time = random.nextLong(last);
+      assertThat(chunk.at(time)).isEqualTo(model.get(time));
+    }
+
+    DecodedChunk samples = chunk.decode();
+    assertThat(samples.timestamps).containsExactly(model.keySet().toArray(Long[]::new));
+    assertThat(samples.values)
+        .containsExactly(model.values().stream().mapToDouble(Sample::value).toArray());
+    SampleChunk fresh = samples.encode(0, samples.size(), isCompressed);
+    assertThat(chunk.dataBytes()).isEqualTo(fresh.dataBytes());
+    assertThat(chunk.copy().heapBytes())
+        .isStrictlyBetween(fresh.heapBytes(), fresh.heapBytes() * 4 / 3);
   }
 
   private double anyValue() {
