@@ -22,15 +22,12 @@ import java.util.IdentityHashMap;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.Objects;
-import java.util.regex.Pattern;
 
 /** TS.ADD, TS.MADD, TS.INCRBY and TS.DECRBY: add samples, and pass them to the compaction rules. */
 final class TsAdd {
   private static final long SAMPLE_BYTES = 20; // at most, in a chunk
   private static final long SAMPLE_BYTES_IN_SMALLEST_CHUNK = 64; // with its share of the chunk
   private static final long EFFECT_BYTES = 64; // by which a sample's TS.ADD exceeds its arguments
-  private static final Pattern NUMBER =
-      Pattern.compile("-?(0|[1-9]\\d*+)(\\.\\d++)?([eE][-+]?\\d++)?");
   private static final String DUPLICATE =
       "Error at upsert, update is not supported when DUPLICATE_POLICY is set to BLOCK mode,"
           + " or either current or new value is NaN and DUPLICATE_POLICY is MAX/MIN/SUM";
@@ -184,8 +181,7 @@ final class TsAdd {
     if (word.is("NAN") || word.is("-NAN") || word.is("+NAN")) {
       return Double.NaN;
     }
-    String text = TsArguments.text(call, arg);
-    double value = NUMBER.matcher(text).matches() ? Double.parseDouble(text) : Double.NaN;
+    double value = TsArguments.sampleValue(word);
     require(Double.isFinite(value), "invalid value");
     return value;
   }

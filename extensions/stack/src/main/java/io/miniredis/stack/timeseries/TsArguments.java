@@ -65,6 +65,39 @@ final class TsArguments {
     return new String(call.buffer(), call.offset(arg), call.length(arg), ISO_8859_1);
   }
 
+  /**
+   * Parses the value of a sample, which has the syntax of a number in JSON. Returns NaN if it is
+   * malformed, and an infinity if it is too large.
+   */
+  static double sampleValue(Slice word) {
+    int first = is(word, 0, '-') ? 1 : 0;
+    int at = is(word, first, '0') ? first + 1 : afterDigits(word, first);
+    if (is(word, at, '.')) {
+      at = afterDigits(word, at + 1);
+    }
+    if (is(word, at, 'e') || is(word, at, 'E')) {
+      at = afterDigits(word, is(word, at + 1, '-') || is(word, at + 1, '+') ? at + 2 : at + 1);
+    }
+    if (at != word.length()) {
+      return Double.NaN;
+    }
+    // Unlike the commands of other types, these round a number that is too small to zero.
+    return word.isDouble() ? word.asDouble() : Double.parseDouble(word.toString());
+  }
+
+  private static boolean is(Slice word, int at, char c) {
+    return at < word.length() && word.byteAt(at) == c;
+  }
+
+  /** The index after one or more digits; beyond the word if there are none. */
+  private static int afterDigits(Slice word, int from) {
+    int at = from;
+    while (at < word.length() && word.byteAt(at) >= '0' && word.byteAt(at) <= '9') {
+      at++;
+    }
+    return at > from ? at : word.length() + 1;
+  }
+
   static Slice bytes(String text) {
     return Slice.of(text.getBytes(ISO_8859_1));
   }
