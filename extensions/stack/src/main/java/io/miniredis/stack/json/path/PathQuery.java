@@ -13,9 +13,11 @@ import java.util.function.Consumer;
 record PathQuery(boolean isAbsolute, List<PathSelector> selectors) implements PathExpression {
   List<JsonMatch> select(JsonNode current, PathEvaluation evaluation) {
     evaluation.count(1L + selectors.size());
-    List<JsonMatch> matches = List.of(JsonMatch.root(isAbsolute ? evaluation.root() : current));
+    // One class of list in this loop lets the compiler inline its iterator.
+    List<JsonMatch> matches = new ArrayList<>(1);
+    matches.add(JsonMatch.root(isAbsolute ? evaluation.root() : current));
     for (PathSelector selector : selectors) {
-      List<JsonMatch> next = new ArrayList<>();
+      List<JsonMatch> next = new ArrayList<>(matches.size());
       Consumer<JsonMatch> found = match -> evaluation.add(next, match);
       for (JsonMatch match : matches) {
         selector.select(match, evaluation, found);
@@ -27,8 +29,9 @@ record PathQuery(boolean isAbsolute, List<PathSelector> selectors) implements Pa
 
   @Override
   public NodeList evaluate(JsonNode current, PathEvaluation evaluation) {
-    List<JsonNode> nodes = new ArrayList<>();
-    for (JsonMatch match : select(current, evaluation)) {
+    List<JsonMatch> matches = select(current, evaluation);
+    List<JsonNode> nodes = new ArrayList<>(matches.size());
+    for (JsonMatch match : matches) {
       nodes.add(match.node());
     }
     return new NodeList(nodes, false);

@@ -31,10 +31,7 @@ sealed interface PathSelector {
     public void select(JsonMatch from, PathEvaluation evaluation, Consumer<JsonMatch> found) {
       for (JsonNode name : names) {
         evaluation.countLookup(from.node());
-        int position = from.node().positionOf(name);
-        if (position >= 0) {
-          found.accept(from.child(position, from.node().get(position)));
-        }
+        from.node().ifMember(name, (value, position) -> found.accept(from.child(position, value)));
       }
     }
 

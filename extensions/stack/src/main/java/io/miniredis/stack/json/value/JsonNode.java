@@ -7,6 +7,7 @@ import io.miniredis.server.value.bytes.Slice;
 import java.math.BigInteger;
 import java.util.Iterator;
 import java.util.function.Consumer;
+import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -174,6 +175,14 @@ public abstract sealed class JsonNode permits PackedJson, ChunkedJson {
       }
     }
     return true;
+  }
+
+  /** Passes the value and the position of the member with a name to an action, if there is one. */
+  public void ifMember(JsonNode name, ObjIntConsumer<JsonNode> action) {
+    int position = positionOf(name);
+    if (position >= 0) {
+      action.accept(get(position), position);
+    }
   }
 
   /** The value of the member with a name (a string); null if there is none, or no object. */

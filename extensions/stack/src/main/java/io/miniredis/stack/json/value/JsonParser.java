@@ -5,14 +5,20 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import io.miniredis.server.value.HeapMeter;
 import io.miniredis.server.value.bytes.Slice;
 import java.math.BigInteger;
-import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
-/** Parses JSON (RFC 8259), with Redis's error messages. The last of two equal names wins. */
+/**
+ * Parses JSON (RFC 8259), with Redis's error messages. The last of two equal names wins.
+ *
+ * <p>Most values are <i>verbatim</i>: their text is canonical, and short enough to be packed. The
+ * methods that read a value return null for those, and only the container that is not verbatim
+ * itself creates their nodes.
+ */
 public final class JsonParser {
   private static final int END = -1;
   private static final int EXACT_DIGITS = 15; // this many survive a round trip through a double
@@ -24,20 +30,17 @@ public final class JsonParser {
   /** More members are packed in their order: a map of them takes several times their text. */
   private static final int MAPPED_MEMBERS = 1024;
 
-  /** Up to this many members are compared one by one, without a map. */
-  private static final int LISTED_MEMBERS = 12;
+  /** Up to this many members are checked for duplicates without a map. */
+  private static final int LISTED_MEMBERS = 32;
 
   private final HeapMeter heap;
   private final byte[] text;
   private final int start;
   private final int end;
-
-  // The listed members of the objects that are open, the innermost last.
-  private final List<JsonNode> openNames = new ArrayList<>();
-  private final List<JsonNode> openValues = new ArrayList<>();
+  private final OpenItems open;
 
   private int at;
-  private int respelled; // counts the values whose canonical text differs by more than blanks
+  private int rebuilt; // counts the open items that were not verbatim
 
   private JsonParser(Slice source, HeapMeter heap) {
     this.heap = heap;
@@ -45,6 +48,7 @@ public final class JsonParser {
     start = source.offset();
     end = start + source.length();
     at = start;
+    open = new OpenItems(text);
   }
 
   /**
@@ -61,7 +65,7 @@ public final class JsonParser {
     JsonNode.checkLength(text.length());
     checkUtf8(text);
     JsonParser parser = new JsonParser(text, heap);
-    JsonNode value = parser.value(0);
+    JsonNode value = parser.node(0);
     if (parser.nextToken() != END) {
       throw parser.error("trailing characters");
     }
@@ -112,11 +116,31 @@ public final class JsonParser {
     return isNext;
   }
 
-  private JsonNode value(int depth) {
-    return value(nextToken("a value"), depth);
+  private JsonNode node(int depth) {
+    return node(nextToken("a value"), depth);
   }
 
-  private JsonNode value(int first, int depth) {
+  private JsonNode node(int first, int depth) {
+    int from = at - 1;
+    return orVerbatim(from, value(first, depth));
+  }
+
+  private JsonNode orVerbatim(int from, @Nullable JsonNode value) {
+    return value != null ? value : new PackedJson(text, from, at);
+  }
+
+  /** Reads a value onto the stack of open items, and returns its length with a separator. */
+  private long push(int first, int depth) {
+    int from = at - 1;
+    return push(from, value(first, depth));
+  }
+
+  private long push(int from, @Nullable JsonNode item) {
+    rebuilt += item == null ? 0 : 1;
+    return open.push(from, at, item) + 1L;
+  }
+
+  private @Nullable JsonNode value(int first, int depth) {
     if (depth == JsonNode.MAX_DEPTH && (first == '[' || first == '{')) {
       throw error("recursion limit exceeded");
     }
@@ -124,82 +148,108 @@ public final class JsonParser {
       case '{' -> object(depth + 1);
       case '[' -> array(depth + 1);
       case '"' -> string();
-      case 't' -> literal("true", JsonNodes.TRUE);
-      case 'f' -> literal("false", JsonNodes.FALSE);
-      case 'n' -> literal("null", JsonNodes.NULL);
+      case 't' -> literal("true");
+      case 'f' -> literal("false");
+      case 'n' -> literal("null");
       case '-', '0', '1', '2', '3', '4', '5', '6', '7', '8', '9' -> number();
       default -> throw error("expected value");
     };
   }
 
-  private JsonNode literal(String word, JsonNode value) {
+  private @Nullable JsonNode literal(String word) {
     for (int i = 1; i < word.length(); i++) {
       if (next("a value") != word.charAt(i)) {
         throw error("expected ident");
       }
     }
-    return value;
+    return null;
   }
 
-  private JsonNode array(int depth) {
+  private @Nullable JsonNode array(int depth) {
+    int from = at - 1;
+    int rebuiltBefore = rebuilt;
+    int first = open.size();
+    long length = 1;
+    int c = nextToken("a list");
+    for (; c != ']' && length <= JsonNode.PACKED_LENGTH; c = nextItem(']', "a list")) {
+      length += push(c, depth);
+    }
+    JsonNode array =
+        c == ']' && length <= JsonNode.PACKED_LENGTH
+            ? packed(from, first, (int) length, rebuiltBefore)
+            : longArray(open.list(first, 1), c, depth);
+    open.truncate(first);
+    return array;
+  }
+
+  /**
+   * Returns the short container that has just ended, or null if it is verbatim.
+   *
+   * @param from the index of its text
+   * @param first the index of its first open item
+   * @param length that of its opening bracket, and of its items with their separators
+   */
+  private @Nullable JsonNode packed(int from, int first, int length, int rebuiltBefore) {
+    if (rebuilt == rebuiltBefore && Math.max(2, length) == at - from) {
+      return null;
+    }
+    if (first == open.size()) {
+      return text[from] == '[' ? JsonNodes.EMPTY_ARRAY : JsonNodes.EMPTY_OBJECT;
+    }
+    return open.pack(first, length, (char) text[at - 1]);
+  }
+
+  /**
+   * Ends an array that is too long to be packed, at its closing bracket or at a further element.
+   */
+  private JsonNode longArray(List<JsonNode> listed, int next, int depth) {
     JsonChunkList.Builder elements = new JsonChunkList.Builder();
-    for (int c = nextToken("a list"); c != ']'; c = nextItem(']', "a list")) {
-      elements.add(value(c, depth));
+    listed.forEach(elements::add);
+    for (int c = next; c != ']'; c = nextItem(']', "a list")) {
+      elements.add(node(c, depth));
     }
     return ChunkedJson.array(elements.build());
   }
 
-  private JsonNode object(int depth) {
+  private @Nullable JsonNode object(int depth) {
     int from = at - 1;
-    int respelledBefore = respelled;
-    int first = openNames.size();
+    int rebuiltBefore = rebuilt;
+    int first = open.size();
     long length = 1;
+    long signatures = 0;
+    int members = 0;
     int c = nextToken("an object");
-    for (; c != '}' && openNames.size() - first < LISTED_MEMBERS; c = nextItem('}', "an object")) {
-      JsonNode name = name(c);
-      JsonNode value = value(depth);
-      int position = positionOf(name, first);
-      if (position < 0) {
-        openNames.add(name);
-        openValues.add(value);
-        length += name.length() + value.length() + 2L;
-      } else {
-        openValues.set(position, value);
-        respelled++;
+    for (; c != '}' && members < LISTED_MEMBERS; c = nextItem('}', "an object")) {
+      int nameFrom = at - 1;
+      length += push(nameFrom, name(c));
+      colon();
+      length += push(nextToken("a value"), depth);
+      members++;
+      long signature = open.signatureOfLastName();
+      if ((signatures & signature) != 0) {
+        open.mergeLastMember(first);
       }
+      signatures |= signature;
     }
-    boolean isCanonical = c == '}' && respelled == respelledBefore && length == at - from;
+    boolean hasDuplicates = open.size() - first < 2 * members;
     JsonNode object =
-        isCanonical && length <= JsonNode.PACKED_LENGTH
-            ? new PackedJson(text, from, at)
+        c == '}' && length <= JsonNode.PACKED_LENGTH && !hasDuplicates
+            ? packed(from, first, (int) length, rebuiltBefore)
             : rebuiltObject(first, c, depth);
-    for (int last = openNames.size() - 1; last >= first; last--) {
-      openNames.remove(last);
-      openValues.remove(last);
-    }
+    open.truncate(first);
     return object;
   }
 
-  private int positionOf(JsonNode name, int firstMember) {
-    for (int position = firstMember; position < openNames.size(); position++) {
-      if (name.equals(openNames.get(position))) {
-        return position;
-      }
-    }
-    return -1;
-  }
-
-  /** Ends an object whose text cannot be kept, at its closing brace or at a further name. */
-  private JsonNode rebuiltObject(int firstMember, int next, int depth) {
-    List<JsonNode> names = openNames.subList(firstMember, openNames.size());
-    List<JsonNode> values = openValues.subList(firstMember, openValues.size());
+  /** Ends a large object or one with duplicates, at its closing brace or at a further name. */
+  private JsonNode rebuiltObject(int first, int next, int depth) {
+    List<JsonNode> names = open.list(first, 2);
+    List<JsonNode> values = open.list(first + 1, 2);
     return next == '}' ? JsonNodes.object(names, values) : mappedObject(names, values, next, depth);
   }
 
   /** Continues an object at the first character of a name. */
   private JsonNode mappedObject(List<JsonNode> names, List<JsonNode> values, int first, int depth) {
     long mark = heap.used();
-    respelled++; // perhaps, by a duplicate
     Map<JsonNode, JsonNode> members = new LinkedHashMap<>();
     for (int i = 0; i < names.size(); i++) {
       members.put(names.get(i), values.get(i));
@@ -210,9 +260,9 @@ public final class JsonParser {
         heap.rewind(mark);
         return object;
       }
-      JsonNode name = name(c);
+      JsonNode name = nameAndColon(c);
       heap.add(MEMBER_BYTES);
-      members.put(name, value(depth));
+      members.put(name, node(depth));
     }
     heap.rewind(mark);
     return JsonNodes.object(members);
@@ -225,9 +275,9 @@ public final class JsonParser {
     members.keySet().forEach(nameBuilder::add);
     members.values().forEach(valueBuilder::add);
     for (int c = first; c != '}'; c = nextItem('}', "an object")) {
-      nameBuilder.add(name(c));
+      nameBuilder.add(nameAndColon(c));
       heap.add(MEMBER_BYTES); // for the case of duplicates
-      valueBuilder.add(value(depth));
+      valueBuilder.add(node(depth));
     }
     JsonChunkList names = nameBuilder.build();
     JsonChunkList values = valueBuilder.build();
@@ -240,16 +290,25 @@ public final class JsonParser {
     return JsonNodes.object(members);
   }
 
-  /** Reads the name of a member from its first character on, and the colon. */
-  private JsonNode name(int first) {
+  private JsonNode nameAndColon(int first) {
+    int from = at - 1;
+    JsonNode name = orVerbatim(from, name(first));
+    colon();
+    return name;
+  }
+
+  /** Reads the name of a member from its first character on. */
+  private @Nullable JsonNode name(int first) {
     if (first != '"') {
       throw error("key must be a string");
     }
-    JsonNode name = string();
+    return string();
+  }
+
+  private void colon() {
     if (nextToken("an object") != ':') {
       throw error("expected `:`");
     }
-    return name;
   }
 
   /** Returns the closing bracket, or the first character after a comma. */
@@ -268,7 +327,7 @@ public final class JsonParser {
     return c;
   }
 
-  private JsonNode string() {
+  private @Nullable JsonNode string() {
     int from = at - 1;
     boolean isCanonical = true;
     for (int c = nextSpecial(); c != '"'; c = nextSpecial()) {
@@ -278,9 +337,9 @@ public final class JsonParser {
         throw error("control character (\\u0000-\\u001F) found while parsing a string");
       }
     }
-    JsonNode string = new PackedJson(text, from, at);
-    respelled += isCanonical ? 0 : 1;
-    return isCanonical ? string : JsonStrings.quote(string.asBytes().toBytes());
+    return isCanonical
+        ? null
+        : JsonStrings.quote(new PackedJson(text, from, at).asBytes().toBytes());
   }
 
   private int nextSpecial() {
@@ -321,7 +380,7 @@ public final class JsonParser {
     return JsonStrings.codeUnit(text, at - 4);
   }
 
-  private JsonNode number() {
+  private @Nullable JsonNode number() {
     int from = --at;
     int first = skip('-') ? from + 1 : from;
     int whole = digits();
@@ -332,13 +391,12 @@ public final class JsonParser {
     int fraction = skip('.') ? digits() : 0;
     if (!skipExponent()
         && (fraction == 0 ? isInteger(from, whole) : isShortest(first, whole, fraction))) {
-      return new PackedJson(text, from, at);
+      return null;
     }
     double value = Double.parseDouble(since(from));
     if (Double.isInfinite(value)) {
       throw error("number out of range");
     }
-    respelled++;
     return JsonNodes.of(value);
   }
 
@@ -355,9 +413,11 @@ public final class JsonParser {
 
   private int digits() {
     int from = at;
-    while (at < end && text[at] >= '0' && text[at] <= '9') {
-      at++;
+    int to = from;
+    while (to < end && text[to] >= '0' && text[to] <= '9') {
+      to++;
     }
+    at = to;
     if (at == from) {
       next("a value");
       throw error("invalid number");

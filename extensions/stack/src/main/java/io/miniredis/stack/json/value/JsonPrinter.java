@@ -60,7 +60,7 @@ public final class JsonPrinter {
       } else if (previous == ':') {
         append(space);
       }
-      append(token.wrap(text, at, first == '"' ? PackedJson.endOfString(text, at) - at : 1));
+      append(token.wrap(text, at, first == '"' ? JsonStrings.endOf(text, at) - at : 1));
       previous = first;
     }
   }

@@ -13,6 +13,7 @@ final class JsonStrings {
   private static final String LETTERS = "\"\\bfnrt/";
   private static final String MEANINGS = "\"\\\b\f\n\r\t/";
   private static final long ONES = 0x0101010101010101L;
+  private static final int SHORT_LENGTH = 16;
 
   private JsonStrings() {}
 
@@ -34,6 +35,33 @@ final class JsonStrings {
       at++;
     }
     return at;
+  }
+
+  /**
+   * The index after a string in canonical text. Most strings are short, and the same in each
+   * element of an array, so the CPU predicts a loop over their bytes, while it would have to wait
+   * for the result of {@link #indexOfSpecial}.
+   */
+  static int endOf(byte[] text, int openingQuote) {
+    int at = openingQuote + 1;
+    for (int limit = at + SHORT_LENGTH; at < limit; at++) {
+      byte b = text[at];
+      if (b == '"') {
+        return at + 1;
+      }
+      if (b == '\\') {
+        break;
+      }
+    }
+    return endOfLong(text, at);
+  }
+
+  private static int endOfLong(byte[] text, int from) {
+    int at = indexOfSpecial(text, from, text.length);
+    while (text[at] != '"') {
+      at = indexOfSpecial(text, at + 2, text.length); // after an escape
+    }
+    return at + 1;
   }
 
   /** Sets the high bit of the first byte that is below a limit, and perhaps those of later ones. */

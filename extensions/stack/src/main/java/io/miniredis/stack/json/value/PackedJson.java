@@ -3,11 +3,13 @@ package io.miniredis.stack.json.value;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.miniredis.server.value.HeapSize;
+import io.miniredis.server.value.bytes.ByteArrayViews;
 import io.miniredis.server.value.bytes.Hashing;
 import io.miniredis.server.value.bytes.Slice;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -71,14 +73,28 @@ final class PackedJson extends JsonNode {
 
   @Override
   public int positionOf(JsonNode name) {
+    return find(name, null);
+  }
+
+  @Override
+  public void ifMember(JsonNode name, ObjIntConsumer<JsonNode> action) {
+    find(name, action);
+  }
+
+  private int find(JsonNode name, @Nullable ObjIntConsumer<JsonNode> action) {
     PackedJson wanted = (PackedJson) name;
     int at = isObject() ? from + 1 : to;
     for (int position = 0; at < to - 1; position++) {
-      int colon = endOfString(bytes, at);
-      if (Arrays.equals(bytes, at, colon, wanted.bytes, wanted.from, wanted.to)) {
+      int colon = JsonStrings.endOf(bytes, at);
+      int end = end(colon + 1);
+      if (colon - at == wanted.length()
+          && ByteArrayViews.rangesEqual(bytes, at, wanted.bytes, wanted.from, colon - at)) {
+        if (action != null) {
+          action.accept(new PackedJson(bytes, colon + 1, end), position);
+        }
         return position;
       }
-      at = end(colon + 1) + 1;
+      at = end + 1;
     }
     return -1;
   }
@@ -111,19 +127,34 @@ final class PackedJson extends JsonNode {
 
   /** The index after the name or value that begins at an index. */
   private int end(int start) {
-    if (bytes[start] == '"') {
-      return endOfString(bytes, start);
+    byte first = bytes[start];
+    if (first == '"') {
+      return JsonStrings.endOf(bytes, start);
     }
-    int open = 0;
-    int at = start;
-    while (true) {
-      byte b = bytes[at];
-      open += nesting(b);
-      if (open < 0 || (open == 0 && b == ',')) {
-        return at;
+    return nesting(first) > 0 ? endOfContainer(bytes, start) : endOfWord(bytes, start);
+  }
+
+  /** The index after a number or a literal in a container. */
+  private static int endOfWord(byte[] text, int start) {
+    int at = start + 1;
+    while (text[at] != ',' && nesting(text[at]) == 0) {
+      at++;
+    }
+    return at;
+  }
+
+  private static int endOfContainer(byte[] text, int start) {
+    int at = start + 1;
+    for (int open = 1; open > 0; ) {
+      byte b = text[at];
+      if (b == '"') {
+        at = JsonStrings.endOf(text, at);
+      } else {
+        open += b < '[' ? 0 : nesting(b); // digits and separators come before all brackets
+        at++;
       }
-      at = b == '"' ? endOfString(bytes, at) : at + 1;
     }
+    return at;
   }
 
   /** 1 for an opening bracket or brace, -1 for a closing one, else 0. */
@@ -134,14 +165,6 @@ final class PackedJson extends JsonNode {
     return b == ']' || b == '}' ? -1 : 0;
   }
 
-  static int endOfString(byte[] text, int openingQuote) {
-    int at = JsonStrings.indexOfSpecial(text, openingQuote + 1, text.length);
-    while (text[at] != '"') {
-      at = JsonStrings.indexOfSpecial(text, at + 2, text.length); // after an escape
-    }
-    return at + 1;
-  }
-
   @Override
   public int depth() {
     int open = 0;
@@ -150,7 +173,7 @@ final class PackedJson extends JsonNode {
     while (at < to) {
       open += nesting(bytes[at]);
       deepest = Math.max(deepest, open);
-      at = bytes[at] == '"' ? endOfString(bytes, at) : at + 1;
+      at = bytes[at] == '"' ? JsonStrings.endOf(bytes, at) : at + 1;
     }
     return deepest;
   }

@@ -20,7 +20,7 @@ class JsonParserTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"11", "12", "13", "1023", "1024", "1025", "100000"})
+  @CsvSource({"11", "31", "32", "33", "1023", "1024", "1025", "100000"})
   @Tag("slow")
   void theLastOfTwoEqualNamesWinsInAnObjectOfAnySize(int members) {
     StringBuilder rest = new StringBuilder();
@@ -97,6 +97,15 @@ class JsonParserTest {
   void namesOfNestedObjectsAreNotDuplicates() {
     assertThat(parse("{\"a\":1, \"b\":{\"a\":2, \"c\":{\"b\":3},\"a\":4},\"c\":5,\"a\":6}"))
         .hasToString("{\"a\":6,\"b\":{\"a\":4,\"c\":{\"b\":3}},\"c\":5}");
+  }
+
+  @Test
+  void anySpellingOfADocumentGivesItsCanonicalTextAndItsParts() {
+    Random random = new Random(Long.getLong("seed", 1));
+    for (int i = 0; i < 400; i++) {
+      RandomDocument document = new RandomDocument(random, /* oddity= */ i % 4 * 0.03);
+      document.assertIs(parse(document.spelling));
+    }
   }
 
   @Test
