@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class QueryRunner {
   private final Call call;
+  private final Indexes indexes;
   private final String indexName;
   private final Function<SearchIndex, Query> parser;
   private final boolean mayWait;
@@ -40,8 +41,9 @@ public final class QueryRunner {
     this.call = call;
     this.indexName = indexName;
     this.parser = parser;
+    indexes = Indexes.of(call);
     mayWait = call.mayWait();
-    start = Indexes.of(call).clock().nanos();
+    start = indexes.clock().nanos();
   }
 
   /**
@@ -72,14 +74,13 @@ public final class QueryRunner {
 
   /** Replies and returns null, or returns the work that the command must wait for. */
   private @Nullable HeldQuery begin(boolean first) {
-    SearchIndex index = Indexes.of(call).find(call, indexName);
+    SearchIndex index = indexes.find(call, indexName);
     Query query = parser.apply(index);
     if (first && query.hasDialect()) {
       index.stats().queried(query.options().dialect);
     }
     Deadline deadline =
-        new Deadline(
-            Indexes.of(call).clock(), start, query.options().timeoutMillis(call), this::handOver);
+        new Deadline(indexes.clock(), start, query.options().timeoutMillis(call), this::handOver);
     try {
       return runInPlace(index, query, deadline);
     } catch (UnfinishedIndexException e) {
@@ -115,7 +116,7 @@ public final class QueryRunner {
       }
       query.run(
           new QueryContext(
-              Indexes.of(call), index, view, query.options(), deadline, call.reply(), call.now()));
+              indexes, index, view, query.options(), deadline, call.reply(), call.now()));
       return null;
     } catch (TooLong e) {
       call.reply().rewind(mark);

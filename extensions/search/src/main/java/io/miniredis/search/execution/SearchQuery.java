@@ -72,7 +72,7 @@ public final class SearchQuery {
   /** As {@link #parse}, for a tree. */
   public static SearchQuery of(SearchIndex index, QueryNode parsed, QueryOptions options) {
     SearchQuery query = new SearchQuery(index, parsed, options);
-    query.root.nodes().forEach(query::declareVector);
+    query.root.forEachNode(query::declareVector);
     return query;
   }
 

@@ -29,6 +29,7 @@ final class QueryLexer {
   private static final Pattern NUMBER =
       Pattern.compile(
           "[+-]?(?:(?:\\d++(?:\\.\\d++|\\.(?=[eE][+-]?\\d))?|(?<!\\w)\\.\\d++)(?:[eE][+-]?\\d++)?|(?i:inf(?:inity)?)\\b)");
+  private static final String NUMBER_STARTS = "0123456789+-.iI";
   static final List<String> COMPARISONS = List.of("==", "!=", ">=", "<=", ">", "<");
   private static final Pattern ESCAPE = Pattern.compile("(?s)\\\\(?:(')|.)");
   private static final String SYMBOLS = "(){}[]|-~*%:;\"";
@@ -177,7 +178,8 @@ final class QueryLexer {
   }
 
   private int endOfNumber(int start) {
-    return number.region(start, query.length()).lookingAt() ? number.end() : start;
+    boolean mayBegin = start < query.length() && NUMBER_STARTS.indexOf(query.charAt(start)) >= 0;
+    return mayBegin && number.region(start, query.length()).lookingAt() ? number.end() : start;
   }
 
   private int endOfWord(int start) {

@@ -2,6 +2,7 @@ package io.miniredis.search.query;
 
 import io.miniredis.search.schema.Field;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** A node of a parsed query. Parameters are already replaced by their values. */
@@ -24,7 +25,17 @@ public sealed interface QueryNode {
 
   /** This node and all nodes below it. */
   default Stream<QueryNode> nodes() {
-    return Stream.concat(Stream.of(this), children().stream().flatMap(QueryNode::nodes));
+    Stream.Builder<QueryNode> all = Stream.builder();
+    forEachNode(all);
+    return all.build();
+  }
+
+  /** Passes the {@link #nodes} to a visitor. */
+  default void forEachNode(Consumer<QueryNode> visitor) {
+    visitor.accept(this);
+    for (QueryNode child : children()) {
+      child.forEachNode(visitor);
+    }
   }
 
   /** {@code *}. */
