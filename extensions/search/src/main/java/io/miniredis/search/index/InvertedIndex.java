@@ -401,7 +401,7 @@ public final class InvertedIndex {
         new ByteBuffersDirectory(
             NoLockFactory.INSTANCE,
             ByteBuffersDataOutput::new,
-            ByteBuffersDirectory.OUTPUT_AS_ONE_BUFFER),
+            (name, written) -> new ByteArrayIndexInput(name, written.toArrayCopy())),
         config);
   }
 
