@@ -11,10 +11,14 @@ import org.jspecify.annotations.Nullable;
  * that have not been flushed to Lucene yet.
  */
 final class BufferedPostings extends PostingsEnum {
+  private final @Nullable PostingsEnum[] segments;
+  private final int[] bases;
   private final List<Posting> buffered;
   private final BytesRef payload = new BytesRef(new byte[2], 0, 2);
-  // The postings in Lucene's segments; null if there are none, or all have been read.
+  // The postings in the current segment; null before the first segment and after the last.
   private @Nullable PostingsEnum flushed;
+  private int base;
+  private int nextSegment;
   private int next;
   private int number = -1;
   private int[] occurrences = {};
@@ -28,8 +32,15 @@ final class BufferedPostings extends PostingsEnum {
   @SuppressWarnings("ArrayRecordComponent") // instances are never compared
   record Posting(int number, int[] occurrences) {}
 
-  BufferedPostings(@Nullable PostingsEnum flushed, List<Posting> buffered) {
-    this.flushed = flushed;
+  /**
+   * Joins the postings of a term.
+   *
+   * @param segments those in each segment; null where the term does not occur
+   * @param bases the number of the first document of each segment
+   */
+  BufferedPostings(@Nullable PostingsEnum[] segments, int[] bases, List<Posting> buffered) {
+    this.segments = segments;
+    this.bases = bases;
     this.buffered = buffered;
   }
 
@@ -45,21 +56,38 @@ final class BufferedPostings extends PostingsEnum {
 
   @Override
   public int advance(int target) throws IOException {
-    return moveTo(flushed == null ? NO_MORE_DOCS : flushed.advance(target), target);
+    return moveTo(flushed == null ? NO_MORE_DOCS : flushed.advance(target - base), target);
   }
 
-  private int moveTo(int inSegments, int target) {
-    number = inSegments;
-    if (number == NO_MORE_DOCS) {
-      flushed = null;
-      while (next < buffered.size() && number == NO_MORE_DOCS) {
-        Posting posting = buffered.get(next++);
-        number = posting.number >= target ? posting.number : NO_MORE_DOCS;
-        occurrences = posting.occurrences;
-        occurrence = 0;
+  private int moveTo(int inSegment, int target) throws IOException {
+    number = inSegment == NO_MORE_DOCS ? firstAfterSegment(target) : base + inSegment;
+    return number;
+  }
+
+  /** The first document from a number on, in the later segments or else in the buffer. */
+  private int firstAfterSegment(int target) throws IOException {
+    while (nextSegment < segments.length) {
+      base = bases[nextSegment];
+      PostingsEnum postings = segments[nextSegment++];
+      if (postings == null) {
+        continue;
+      }
+      int found = target <= base ? postings.nextDoc() : postings.advance(target - base);
+      if (found != NO_MORE_DOCS) {
+        flushed = postings;
+        return base + found;
       }
     }
-    return number;
+    flushed = null;
+    while (next < buffered.size()) {
+      Posting posting = buffered.get(next++);
+      if (posting.number >= target) {
+        occurrences = posting.occurrences;
+        occurrence = 0;
+        return posting.number;
+      }
+    }
+    return NO_MORE_DOCS;
   }
 
   @Override
@@ -95,6 +123,10 @@ final class BufferedPostings extends PostingsEnum {
 
   @Override
   public long cost() {
-    return buffered.size() + (flushed == null ? 0 : flushed.cost());
+    long cost = buffered.size();
+    for (PostingsEnum postings : segments) {
+      cost += postings == null ? 0 : postings.cost();
+    }
+    return cost;
   }
 }

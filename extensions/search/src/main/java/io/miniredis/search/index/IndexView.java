@@ -13,7 +13,6 @@ import java.util.function.Predicate;
 import java.util.stream.LongStream;
 import org.apache.lucene.index.IndexableField;
 import org.apache.lucene.index.LeafReaderContext;
-import org.apache.lucene.index.MultiTerms;
 import org.apache.lucene.search.DocIdSetIterator;
 import org.apache.lucene.search.IndexSearcher;
 import org.apache.lucene.search.Query;
@@ -289,11 +288,7 @@ public final class IndexView implements AutoCloseable {
    */
   public TermDictionary dictionary(String field) {
     requireUnless(build -> build.changes(field));
-    return InvertedIndex.unchecked(() ->
-        new TermDictionary(
-            this,
-            field,
-            segments.reader == null ? null : MultiTerms.getTerms(segments.reader, field)));
+    return new TermDictionary(this, field);
   }
 
   public VectorField vectors(Field field) {
@@ -327,7 +322,8 @@ public final class IndexView implements AutoCloseable {
 
   private void addMatches(IndexSearcher searcher, Query query, BitSet found) throws IOException {
     searcher.setQueryCache(null);
-    Weight weight = searcher.createWeight(searcher.rewrite(query), ScoreMode.COMPLETE_NO_SCORES, 1);
+    // Queries for points need no rewrite, which would visit each segment once more.
+    Weight weight = searcher.createWeight(query, ScoreMode.COMPLETE_NO_SCORES, 1);
     for (LeafReaderContext leaf : searcher.getIndexReader().leaves()) {
       ScorerSupplier scorer = weight.scorerSupplier(leaf);
       if (scorer != null) {

@@ -3,6 +3,7 @@ package io.miniredis.search.index;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongConsumer;
@@ -23,7 +24,7 @@ final class Segment {
    */
   final IndexedDocument[] documents;
 
-  final long bytes;
+  long bytes;
 
   /** The sum of the documents' memory estimates, including deleted documents. */
   final long estimatedBytes;
@@ -32,6 +33,7 @@ final class Segment {
   long occurrences;
   TermSketch terms = TermSketch.EMPTY;
 
+  private final Map<String, TermFilter> filters = new HashMap<>(); // of the fields with text
   private final Map<Object, IndexedDocument[]> orders = new ConcurrentHashMap<>();
 
   Segment(SegmentReader reader, IndexedDocument[] documents) throws IOException {
@@ -45,20 +47,31 @@ final class Segment {
       if (indexed != null && !field.name.equals(InvertedIndex.ID)) {
         records += indexed.getSumDocFreq();
         if (InvertedIndex.isText(field.name)) {
-          addText(indexed);
+          addText(field.name, indexed);
         }
       }
     }
   }
 
-  private void addText(Terms text) throws IOException {
+  private void addText(String field, Terms text) throws IOException {
     occurrences += text.getSumTotalTermFreq();
     LongStream.Builder hashes = LongStream.builder();
+    TermFilter filter = new TermFilter(text.size());
     TermsEnum all = text.iterator();
     while (all.next() != null) {
-      hashes.add(TermSketch.hash(all.term()));
+      long hash = TermSketch.hash(all.term());
+      hashes.add(hash);
+      filter.add(hash);
     }
     terms = terms.with(hashes.build());
+    filters.put(field, filter);
+    bytes += filter.bytes();
+  }
+
+  /** Whether a Lucene field may have the term with a {@linkplain TermSketch#hash hash}. */
+  boolean mayContain(String field, long hash) {
+    TermFilter filter = filters.get(field);
+    return filter == null || filter.mayContain(hash);
   }
 
   /**

@@ -9,11 +9,14 @@ import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.apache.lucene.index.DirectoryReader;
 import org.apache.lucene.index.LeafReader;
 import org.apache.lucene.index.LeafReaderContext;
+import org.apache.lucene.index.MultiTerms;
 import org.apache.lucene.index.NumericDocValues;
 import org.apache.lucene.index.SegmentReader;
+import org.apache.lucene.index.Terms;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -67,6 +70,16 @@ final class Segments {
 
   int size() {
     return bases[all.size()];
+  }
+
+  /** Returns the terms of a Lucene field in all segments; null if there are none. */
+  @Nullable Terms terms(String field) throws IOException {
+    return reader == null ? null : MultiTerms.getTerms(reader, field);
+  }
+
+  /** Returns the terms of a Lucene field in one segment; null if there are none. */
+  @Nullable Terms terms(int segment, String field) throws IOException {
+    return Objects.requireNonNull(reader).leaves().get(segment).reader().terms(field);
   }
 
   /**

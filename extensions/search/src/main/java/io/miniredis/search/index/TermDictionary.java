@@ -42,8 +42,13 @@ public final class TermDictionary {
   private static final int STATE_STEPS = 256;
 
   private final IndexView view;
-  private final @Nullable Terms terms;
-  private final TermsEnum cursor;
+  private final String field;
+
+  /**
+   * A cursor for each segment, created by its first lookup. Lucene's cursor over all segments would
+   * begin by reading the first term of each.
+   */
+  private final @Nullable TermsEnum[] cursors;
 
   /**
    * The terms of each document not yet flushed to Lucene, oldest document first; empty for a
@@ -51,15 +56,16 @@ public final class TermDictionary {
    */
   private final List<Map<BytesRef, int[]>> buffer = new ArrayList<>();
 
-  // Where the term that was last looked up occurs: whether in Lucene's segments, and in which
+  // Where the term that was last looked up occurs: in which of Lucene's segments, and in which
   // unflushed documents.
-  private boolean isInSegments;
+  private final boolean[] isInSegment;
   private List<BufferedPostings.Posting> inBuffer = List.of();
 
-  TermDictionary(IndexView view, String field, @Nullable Terms terms) throws IOException {
+  TermDictionary(IndexView view, String field) {
     this.view = view;
-    this.terms = terms;
-    cursor = terms == null ? TermsEnum.EMPTY : terms.iterator();
+    this.field = field;
+    cursors = new TermsEnum[view.segments.all.size()];
+    isInSegment = new boolean[cursors.length];
     for (BufferedDocument buffered : view.buffer) {
       buffer.add(view.has(buffered.document) ? buffered.terms(field, view.work()) : Map.of());
     }
@@ -67,8 +73,7 @@ public final class TermDictionary {
 
   /** The number of documents with a term. */
   public int documentFrequency(String term) {
-    return unchecked(
-        () -> (find(term) ? countLive(cursor, Integer.MAX_VALUE) : 0) + inBuffer.size());
+    return unchecked(() -> frequency(term, view.hasDeletions()));
   }
 
   /**
@@ -76,10 +81,22 @@ public final class TermDictionary {
    * visits no documents, and so may count deleted ones.
    */
   public int maxDocumentFrequency(String term) {
-    return unchecked(() -> (find(term) ? cursor.docFreq() : 0) + inBuffer.size());
+    return unchecked(() -> frequency(term, false));
   }
 
-  private boolean find(String term) throws IOException {
+  private int frequency(String term, boolean skipsDeleted) throws IOException {
+    find(term);
+    int count = inBuffer.size();
+    for (int i = 0; i < cursors.length; i++) {
+      if (isInSegment[i]) {
+        int base = view.segments.bases[i];
+        count += skipsDeleted ? countLive(cursor(i), base, Integer.MAX_VALUE) : cursor(i).docFreq();
+      }
+    }
+    return count;
+  }
+
+  private void find(String term) throws IOException {
     view.work().accept((long) SEEK_STEPS * view.segments() + buffer.size() / 2);
     BytesRef bytes = TermBytes.encode(term);
     inBuffer = new ArrayList<>();
@@ -89,8 +106,21 @@ public final class TermDictionary {
         inBuffer.add(new BufferedPostings.Posting(view.segments.size() + i, occurrences));
       }
     }
-    isInSegments = cursor.seekExact(bytes);
-    return isInSegments;
+    long hash = TermSketch.hash(bytes);
+    for (int i = 0; i < cursors.length; i++) {
+      isInSegment[i] =
+          view.segments.all.get(i).mayContain(field, hash) && cursor(i).seekExact(bytes);
+    }
+  }
+
+  private TermsEnum cursor(int segment) throws IOException {
+    TermsEnum cursor = cursors[segment];
+    if (cursor == null) {
+      Terms terms = view.segments.terms(segment, field);
+      cursor = terms == null ? TermsEnum.EMPTY : terms.iterator();
+      cursors[segment] = cursor;
+    }
+    return cursor;
   }
 
   /**
@@ -98,7 +128,11 @@ public final class TermDictionary {
    * #maxDocumentFrequency}.
    */
   public PostingsEnum postings(int flags) throws IOException {
-    return new BufferedPostings(isInSegments ? cursor.postings(null, flags) : null, inBuffer);
+    @Nullable PostingsEnum[] flushed = new PostingsEnum[cursors.length];
+    for (int i = 0; i < cursors.length; i++) {
+      flushed[i] = isInSegment[i] ? cursor(i).postings(null, flags) : null;
+    }
+    return new BufferedPostings(flushed, view.segments.bases, inBuffer);
   }
 
   /**
@@ -119,7 +153,8 @@ public final class TermDictionary {
     });
   }
 
-  private int countLive(TermsEnum term, int enough) throws IOException {
+  /** Counts the visible documents of a cursor's term, whose numbers begin at {@code base}. */
+  private int countLive(TermsEnum term, int base, int enough) throws IOException {
     if (!view.hasDeletions()) {
       return term.docFreq();
     }
@@ -127,7 +162,7 @@ public final class TermDictionary {
     PostingsEnum postings = term.postings(null, PostingsEnum.NONE);
     int count = 0;
     while (count < enough && postings.nextDoc() != DocIdSetIterator.NO_MORE_DOCS) {
-      count += view.has(view.document(postings.docID())) ? 1 : 0;
+      count += view.has(view.document(base + postings.docID())) ? 1 : 0;
     }
     return count;
   }
@@ -222,6 +257,7 @@ public final class TermDictionary {
           }
         };
     try {
+      Terms terms = view.segments.terms(field);
       TermsEnum flushed =
           terms == null
               ? TermsEnum.EMPTY
@@ -231,7 +267,7 @@ public final class TermDictionary {
         while (!buffered.isEmpty() && buffered.first().compareTo(bytes) < 0) {
           offer.accept(buffered.pollFirst());
         }
-        if (buffered.remove(bytes) || countLive(flushed, 1) > 0) {
+        if (buffered.remove(bytes) || countLive(flushed, 0, 1) > 0) {
           offer.accept(bytes);
         }
       }

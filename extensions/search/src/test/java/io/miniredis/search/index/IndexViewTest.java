@@ -5,9 +5,13 @@ import static org.assertj.core.api.Assertions.withinPercentage;
 
 import io.miniredis.search.SearchTestBase;
 import io.miniredis.testkit.Await;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Random;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -150,6 +154,54 @@ class IndexViewTest extends SearchTestBase {
     assertThat(send("FT.SEARCH idx red5 INKEYS 2 k5 k599 NOCONTENT WITHSCORES"))
         .matches("\\[:2 k5 (\\S+) k599 \\1]");
     assertThat(send("FT.TAGVALS idx g")).isEqualTo("[tag2 tag3 tag4 tag5]");
+  }
+
+  @Test
+  void termsAndRangesFindTheirDocumentsInWhicheverSegmentsTheyAre() {
+    Random random = new Random(Long.getLong("seed", 1));
+    given("FT.CREATE idx SCHEMA t TEXT g TAG n NUMERIC");
+    Map<String, int[]> model = new HashMap<>();
+    for (int i = 0; i < 3000; i++) {
+      String key = "k" + random.nextInt(5000);
+      // A word that is everywhere, one of neighboring documents, a rare one, and a number.
+      int[] values = {random.nextInt(3), i / 200, random.nextInt(1500), random.nextInt(2000)};
+      model.put(key, values);
+      given(
+          String.format(
+              Locale.ROOT,
+              "HSET %s t 'a%d b%d c%d' g %d n %d",
+              key,
+              values[0],
+              values[1],
+              values[2],
+              values[1],
+              values[3]));
+    }
+
+    for (int i = 0; i < 60; i++) {
+      int a = random.nextInt(3);
+      int b = random.nextInt(16);
+      int c = random.nextInt(1500);
+      int width = 1 << random.nextInt(10);
+      Map<String, Predicate<int[]>> queries =
+          Map.of(
+              "c" + c, v -> v[2] == c,
+              "a" + a + " c" + c, v -> v[0] == a && v[2] == c,
+              "\"a" + a + " b" + b + "\"", v -> v[0] == a && v[1] == b,
+              "@g:{" + b + "} -a" + a, v -> v[1] == b && v[0] != a,
+              "a" + a + " @n:[" + c + " " + (c + width) + "]",
+                  v -> v[0] == a && v[3] >= c && v[3] <= c + width);
+      queries.forEach((query, matches) -> {
+        List<String> expected =
+            new ArrayList<>(
+                model.keySet().stream().filter(key -> matches.test(model.get(key))).toList());
+        expected.add(":" + expected.size());
+        String reply = send("FT.SEARCH idx '" + query + "' NOCONTENT LIMIT 0 5000");
+        assertThat(reply.substring(1, reply.length() - 1).split(" "))
+            .as(query)
+            .containsExactlyInAnyOrderElementsOf(expected);
+      });
+    }
   }
 
   @Test
