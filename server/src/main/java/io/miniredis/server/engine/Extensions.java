@@ -135,7 +135,12 @@ public final class Extensions implements KeyChanges.Listener {
   }
 
   public static @Nullable Extension named(String name) {
-    return INSTALLED.stream().filter(e -> e.name().equals(name)).findFirst().orElse(null);
+    for (int i = 0; i < INSTALLED.size(); i++) { // no stream: each search looks up its state
+      if (INSTALLED.get(i).name().equals(name)) {
+        return INSTALLED.get(i);
+      }
+    }
+    return null;
   }
 
   /** The state of an installed extension. All shards must be locked. */
