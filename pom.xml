@@ -68,7 +68,7 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- Fixed, so that two builds of one commit give the same jar. -->
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
-    <!-- The libraries run on Java 17. Tests are Java 25, except in the modules that CI also tests on JDK 17. -->
+    <!-- The libraries run on Java 17. Tests are Java 25, except in the modules that CI also tests on an older JDK. -->
     <maven.compiler.release>17</maven.compiler.release>
     <maven.compiler.testRelease>25</maven.compiler.testRelease>
     <!-- Which tests run when: see "Short and full runs" in docs/internals/build.md. -->

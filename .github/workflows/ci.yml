@@ -55,6 +55,25 @@ jobs:
       - uses: ./.github/actions/maven
       - run: mvn -B verify -Dspring-boot.phase=integration-test && .ci/count-tests
 
+  async:
+    name: The async library on its oldest JDK
+    runs-on: ubuntu-24.04
+    timeout-minutes: 20
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+      - uses: actions/setup-java@b6effb05e454b25005698d916606bdc6ffcbf961 # v5.7.0
+        with:
+          distribution: temurin
+          # The last one is the default.
+          java-version: |
+            21
+            25
+          cache: maven
+      - uses: ./.github/actions/maven
+      - run: >-
+          mvn -B verify -pl async -am "-Djvm=$JAVA_HOME_21_X64/bin/java" '-Dtest=io/miniredis/async/**/*Test'
+          -DexcludedGroups=external -Dsurefire.failIfNoSpecifiedTests=false
+
   macos:
     name: The README's commands, macOS
     runs-on: macos-latest
