@@ -2,6 +2,7 @@ package io.miniredis.server.value.string;
 
 import io.miniredis.server.value.bytes.MurmurHash;
 import io.miniredis.server.value.bytes.Slice;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A HyperLogLog: estimates the number of distinct elements in at most 12 KiB. It is a string with
@@ -89,8 +90,20 @@ public final class HyperLogLog {
 
   /** Raises a register to a value if it is lower. Returns the same as {@link #add}. */
   public static int raise(StringValue hll, int register, int value, long maxSparse) {
+    return raise(hll, register, value, maxSparse, null);
+  }
+
+  /**
+   * As {@link #raise(StringValue, int, int, long)}, with the cursor of earlier, lower registers.
+   */
+  static int raise(
+      StringValue hll,
+      int register,
+      int value,
+      long maxSparse,
+      SparseRegisters.@Nullable Cursor cursor) {
     if (!isDense(hll)) {
-      int outcome = SparseRegisters.raise(hll, register, value, maxSparse);
+      int outcome = SparseRegisters.raise(hll, register, value, maxSparse, cursor);
       if (outcome != SparseRegisters.NO_ROOM) {
         return outcome;
       }

@@ -120,11 +120,12 @@ public final class HyperLogLogUnion {
       byte[] a = hll.array();
       write(words, a);
     } else {
+      SparseRegisters.Cursor cursor = new SparseRegisters.Cursor();
       for (int i = 0; i < words.length; i++) {
         int register = i * PER_WORD;
         for (long rest = words[i]; rest != 0; rest >>>= REGISTER_BITS, register++) {
           if (rest % VALUES != 0) {
-            HyperLogLog.raise(hll, register, (int) (rest % VALUES), maxSparse);
+            HyperLogLog.raise(hll, register, (int) (rest % VALUES), maxSparse, cursor);
           }
         }
       }

@@ -1,6 +1,7 @@
 package io.miniredis.server.value.string;
 
 import io.miniredis.server.value.bytes.Slice;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The sparse encoding of a {@link HyperLogLog}'s registers: runs of equal values, of three kinds.
@@ -89,19 +90,31 @@ final class SparseRegisters {
   // ---- changing
 
   /**
+   * Where the search for a register begins, while registers are raised in ascending order. It stays
+   * two runs before the last change: the next run may have been joined, and is no safe start.
+   */
+  static final class Cursor {
+    private int at = HyperLogLog.HEADER;
+    private int first; // the register at which that run begins
+  }
+
+  /**
    * Raises a register to a value if it is lower.
    *
+   * @param cursor null to search from the first run
    * @return {@link #NO_ROOM}, or the same as {@link HyperLogLog#add}
    */
-  static int raise(StringValue hll, int register, int value, long maxBytes) {
+  static int raise(
+      StringValue hll, int register, int value, long maxBytes, @Nullable Cursor cursor) {
     if (value > MAX_VALUE) {
       return NO_ROOM;
     }
     byte[] a = hll.array();
     int end = hll.length();
-    int at = HyperLogLog.HEADER;
+    int at = cursor == null ? HyperLogLog.HEADER : cursor.at;
     int before = at;
-    int first = 0;
+    int first = cursor == null ? 0 : cursor.first;
+    int firstBefore = first;
     int run = 0;
     while (at < end) {
       run = run(a, at, end);
@@ -111,7 +124,12 @@ final class SparseRegisters {
       if (register < first + run) {
         break;
       }
+      if (cursor != null) {
+        cursor.at = before;
+        cursor.first = firstBefore;
+      }
       before = at;
+      firstBefore = first;
       at += bytes(a[at]);
       first += run;
     }

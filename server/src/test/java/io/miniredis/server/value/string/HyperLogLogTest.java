@@ -100,6 +100,37 @@ class HyperLogLogTest {
     }
   }
 
+  /** Neighbors with few different values split and join runs all the time. */
+  @Test
+  void aSparseUnionHasTheBytesOfRaisingEachRegisterAlone() {
+    Random random = SeededRandom.random("HyperLogLogTest");
+    for (int round = 0; round < 200; round++) {
+      StringValue source = HyperLogLog.create();
+      StringValue target = HyperLogLog.create();
+      StringValue expected = HyperLogLog.create();
+      for (int i = 0; i < 60; i++) {
+        HyperLogLog.raise(source, random.nextInt(150), 1 + random.nextInt(2), MAX_SPARSE);
+        int register = random.nextInt(150);
+        int value = 1 + random.nextInt(2);
+        HyperLogLog.raise(target, register, value, MAX_SPARSE);
+        HyperLogLog.raise(expected, register, value, MAX_SPARSE);
+      }
+      byte[] added = registers(source);
+      for (int register = 0; register < 150; register++) {
+        if (added[register] > 0) {
+          HyperLogLog.raise(expected, register, added[register], MAX_SPARSE);
+        }
+      }
+
+      HyperLogLogUnion union = new HyperLogLogUnion();
+      union.add(view(source));
+      union.add(view(target));
+      union.storeIn(target, MAX_SPARSE);
+
+      assertThat(view(target).toBytes()).isEqualTo(view(expected).toBytes());
+    }
+  }
+
   @Test
   void aUnionHasTheMaximumOfEachRegister() {
     Random random = SeededRandom.random("HyperLogLogTest");
