@@ -216,24 +216,12 @@ public final class ValueWriter {
     return elements.next(position, LONG_AGO);
   }
 
-  /** Encodes an intset, with the numbers in ascending order. */
+  /** Encodes an intset: the width and the count of its numbers, and those in ascending order. */
   private void writeIntset(SetValue set, ByteSink sink) {
-    int width = Short.BYTES;
-    for (int p = next(set, SetValue.NONE); p != SetValue.NONE; p = next(set, p)) {
-      long n = set.member(p, a).asLong();
-      width =
-          Math.max(width, n == (short) n ? Short.BYTES : n == (int) n ? Integer.BYTES : Long.BYTES);
-    }
-    writeLe(width, Integer.BYTES, sink);
-    writeLe(set.size(), Integer.BYTES, sink);
-    for (int p = next(set, SetValue.NONE); p != SetValue.NONE; p = next(set, p)) {
-      writeLe(set.member(p, a).asLong(), width, sink);
-    }
-  }
-
-  private void writeLe(long n, int width, ByteSink sink) {
-    ByteArrayViews.LONG_LE.set(digits, 0, n);
-    sink.write(digits, 0, width);
+    ByteArrayViews.INT_LE.set(digits, 0, set.intsetNumbers(a));
+    ByteArrayViews.INT_LE.set(digits, Integer.BYTES, set.size());
+    sink.write(digits, 0, 2 * Integer.BYTES);
+    sink.write(a);
   }
 
   /** Writes the elements. Large sets are written in descending order, which Redis loads fastest. */

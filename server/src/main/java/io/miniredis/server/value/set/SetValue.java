@@ -137,6 +137,11 @@ public final class SetValue extends ExpiringCollection<SetEncoding> {
     return form;
   }
 
+  /** Points {@code into} at an intset's numbers, little-endian, and returns the width of each. */
+  public int intsetNumbers(Slice into) {
+    return ((IntSet) form).flatten(into);
+  }
+
   /** Whether the encoding is {@code intset}. */
   public boolean isIntset() {
     return form instanceof IntSet;
