@@ -272,6 +272,9 @@ public final class KeyTable {
     private static final byte EMPTY = 0;
     private static final byte REMOVED = 1;
 
+    /** Marks the address of a key outside its home group. A scan must hash only those keys. */
+    private static final int OVERFLOWED = Integer.MIN_VALUE;
+
     final int groups;
     int filled; // full and removed slots; there is always an empty one, where probes end
     private final byte[][] segments;
@@ -334,18 +337,28 @@ public final class KeyTable {
      */
     void visit(KeyRecords records, long hash, IntConsumer visitor) {
       int home = home(hash);
-      boolean hasGuests = probedAfter(home(home - 1)) >= 0;
       for (int group = home; group >= 0; group = probedAfter(group)) {
-        for (long full = tags(group) & HIGHS; full != 0; full &= full - 1) {
-          touched += records.touch(address(group, full)); // overlaps the cache misses
+        long overflowed = overflowed(group);
+        long candidates = tags(group) & (group == home ? HIGHS & ~overflowed : overflowed);
+        for (long rest = candidates; rest != 0; rest &= rest - 1) {
+          touched += records.touch(address(group, rest)); // overlaps the cache misses
         }
-        for (long full = tags(group) & HIGHS; full != 0; full &= full - 1) {
-          int address = address(group, full);
-          if ((group == home && !hasGuests) || home(records.hash(address)) == home) {
+        for (long rest = candidates; rest != 0; rest &= rest - 1) {
+          int address = address(group, rest);
+          if (group == home || home(records.hash(address)) == home) {
             visitor.accept(address);
           }
         }
       }
+    }
+
+    /** A mask of the slots with {@link #OVERFLOWED}, which may include free ones. */
+    private long overflowed(int group) {
+      long slots = 0;
+      for (int index = 0; index < GROUP; index++) {
+        slots |= entry(group, index) < 0 ? 0x80L << Byte.SIZE * index : 0;
+      }
+      return slots;
     }
 
     void insert(long hash, int address) {
@@ -356,7 +369,12 @@ public final class KeyTable {
       int index = first(~tags(group) & HIGHS);
       filled += segment(group)[offset(group) + index] == EMPTY ? 1 : 0;
       segment(group)[offset(group) + index] = tag(hash);
-      INT_LE.set(segment(group), addressOffset(group, index), address);
+      setAddress(group, index, hash, address);
+    }
+
+    private void setAddress(int group, int index, long hash, int address) {
+      int entry = group == home(hash) ? address : address | OVERFLOWED;
+      INT_LE.set(segment(group), addressOffset(group, index), entry);
     }
 
     /**
@@ -367,9 +385,10 @@ public final class KeyTable {
       for (int group = home(hash); group >= 0; group = probedAfter(group)) {
         for (long hits = matches(tags(group), tag(hash)); hits != 0; hits &= hits - 1) {
           if (address(group, hits) == from) {
-            INT_LE.set(segment(group), addressOffset(group, first(hits)), to);
             if (to == ABSENT) {
               free(group * GROUP + first(hits));
+            } else {
+              setAddress(group, first(hits), hash, to);
             }
             return true;
           }
@@ -408,7 +427,11 @@ public final class KeyTable {
 
     /** The address in the first slot that a mask from {@link #matches} selects. */
     private int address(int group, long slots) {
-      return (int) INT_LE.get(segment(group), addressOffset(group, first(slots)));
+      return entry(group, first(slots)) & ~OVERFLOWED;
+    }
+
+    private int entry(int group, int index) {
+      return (int) INT_LE.get(segment(group), addressOffset(group, index));
     }
 
     /**

@@ -9,6 +9,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * One generation of a {@link RecordTable}: a power of two of groups with eight slots, and a tag
  * byte per slot.
+ *
+ * <p>After the tags comes a byte per group, with a bit for each slot that has ever held a guest: an
+ * element from another home group. A scan must hash only the elements in those slots.
  */
 final class RecordSlots {
   static final int GROUP = 8;
@@ -19,6 +22,7 @@ final class RecordSlots {
   /** The step from block to block. Its multiples spread evenly over a table of any size. */
   private static final int STRIDE = 13_790_517;
 
+  private static final int ALL = (1 << GROUP) - 1; // slots of a group
   private static final long ONES = 0x0101010101010101L;
   private static final long HIGHS = 0x8080808080808080L;
   private static final int ARRAY_HEADER = 16;
@@ -34,7 +38,7 @@ final class RecordSlots {
   int touched;
 
   RecordSlots(int groups) {
-    tags = new byte[groups * GROUP];
+    tags = new byte[groups * (GROUP + 1)];
     slots = new Object[groups * GROUP];
     groupMask = groups - 1;
   }
@@ -42,7 +46,7 @@ final class RecordSlots {
   /** The heap size of both arrays, without their headers. */
   long contentBytes() {
     return HeapLayout.footprint(ARRAY_HEADER + (long) tags.length)
-        + HeapLayout.footprint(ARRAY_HEADER + 4L * tags.length)
+        + HeapLayout.footprint(ARRAY_HEADER + 4L * slots.length)
         - 2 * ARRAY_HEADER;
   }
 
@@ -99,6 +103,9 @@ final class RecordSlots {
         }
         tags[i] = tag(hash);
         slots[i] = o;
+        if (group != ((int) hash & groupMask)) {
+          tags[slots.length + group] |= (byte) (1 << i % GROUP);
+        }
         return i;
       }
       group = (group + 1) & groupMask;
@@ -122,14 +129,14 @@ final class RecordSlots {
 
   /** Visits the elements whose home is this group. */
   void visit(int home, Consumer<Object> visitor) {
-    boolean hasGuests = isPassed((home - 1) & groupMask);
     int group = home;
+    prefetch(home * GROUP, (home + 1) * GROUP);
     for (int probes = 0; probes <= groupMask; probes++) {
-      boolean allAtHome = group == home && !hasGuests;
-      prefetch(group * GROUP, (group + 1) * GROUP);
-      for (int i = group * GROUP; i < (group + 1) * GROUP; i++) {
-        Object o = slots[i];
-        if (o != null && (allAtHome || ((int) RecordTable.hashOf(o) & groupMask) == home)) {
+      int guests = isPassed((group - 1) & groupMask) ? tags[slots.length + group] & ALL : 0;
+      for (int rest = group == home ? ALL : guests; rest != 0; rest &= rest - 1) {
+        Object o = slots[group * GROUP + Integer.numberOfTrailingZeros(rest)];
+        boolean mayBeGuest = (guests & Integer.lowestOneBit(rest)) != 0;
+        if (o != null && (!mayBeGuest || ((int) RecordTable.hashOf(o) & groupMask) == home)) {
           visitor.accept(o);
         }
       }

@@ -64,6 +64,33 @@ class ScanTest {
     assertThat(scanAll("COUNT", "100000")).containsExactlyInAnyOrderElementsOf(all);
   }
 
+  /** Slots pass between keys of their own group and of others, and growing values move. */
+  @Test
+  @Tag("slow")
+  void returnsEveryKeyAndMemberOnceAfterManyChanges() {
+    Random random = new Random(Long.getLong("seed", 1));
+    Set<String> all = new HashSet<>();
+    for (int round = 0; round < 20; round++) {
+      List<String> commands = new ArrayList<>();
+      for (int i = 0; i < 1000; i++) {
+        String key = "key:" + random.nextInt(2200);
+        if (random.nextInt(4) == 0) {
+          commands.addAll(List.of("DEL " + key, "SREM set " + key));
+          all.remove(key);
+        } else {
+          commands.addAll(List.of("APPEND " + key + " " + "v".repeat(20), "SADD set " + key));
+          all.add(key);
+        }
+      }
+      client.pipeline(commands.toArray(String[]::new));
+
+      List<String> expected = all.stream().sorted().toList();
+      assertThat(scanAll("MATCH", "key:*").stream().sorted()).isEqualTo(expected);
+      assertThat(keys(client.send("SSCAN", "set", "0", "COUNT", "100000")).stream().sorted())
+          .isEqualTo(expected);
+    }
+  }
+
   @Test
   void aStepVisitsAtLeastCountKeys() {
     for (int i = 0; i < 1000; i++) {
