@@ -32,18 +32,21 @@ public final class ClockAdvancer {
 
   private final Supplier<List<Engine>> engines;
   private final AdjustableClock clock;
-  private final Runnable settle;
+  private final Runnable awaitQuiescence;
   private final ReentrantLock one = new ReentrantLock(); // one thread at a time moves the clock
   private long awaitedInVain; // the tick of a delivery
+  private long settledTimers; // the timers that had been taken when the loops were last idle
 
   /**
    * @param engines the servers that share the clock
-   * @param settle returns when the event loops have finished all work, and its consequences
+   * @param awaitQuiescence returns when the event loops have finished all work, and its
+   *     consequences
    */
-  public ClockAdvancer(Supplier<List<Engine>> engines, AdjustableClock clock, Runnable settle) {
+  public ClockAdvancer(
+      Supplier<List<Engine>> engines, AdjustableClock clock, Runnable awaitQuiescence) {
     this.engines = engines;
     this.clock = clock;
-    this.settle = settle;
+    this.awaitQuiescence = awaitQuiescence;
   }
 
   /** The time that the clock shows, to the microsecond. */
@@ -82,7 +85,7 @@ public final class ClockAdvancer {
     one.lock();
     boolean stopped = clock.isStopped();
     try {
-      settle.run();
+      settle();
       awaitWorkers();
       long total = clock.runsInRealTime() ? nanos + MonotonicMillis.untilTick(nanos) : nanos;
       clock.stop();
@@ -114,7 +117,7 @@ public final class ClockAdvancer {
     try {
       for (Engine engine : engines.get()) {
         if (!engine.busy().isOn() && engine.serverCron().runAllDue()) {
-          settle.run();
+          settle();
         }
       }
     } finally {
@@ -166,7 +169,7 @@ public final class ClockAdvancer {
   private void setBackTo(long micros) {
     one.lock();
     try {
-      settle.run();
+      settle();
       clock.setBack(clock.micros() - micros);
     } finally {
       one.unlock();
@@ -194,22 +197,39 @@ public final class ClockAdvancer {
       clock.move(next);
       for (Engine engine : engines.get()) {
         if (engine.serverCron().runAllDue()) {
-          settle.run();
+          settle();
         }
       }
     }
     clock.move(end - clock.nanos());
     engines.get().forEach(engine -> engine.serverCron().tick());
-    settle.run();
+    settle();
   }
 
-  /** Nanoseconds until the next event, 0 if one is due. */
+  private void settle() {
+    settledTimers = takenTimers();
+    awaitQuiescence.run();
+  }
+
+  private long takenTimers() {
+    return engines.get().stream().mapToLong(engine -> engine.timerQueue().taken()).sum();
+  }
+
+  /**
+   * Nanoseconds until the next event, 0 if one is due. An event loop runs due timers too, and one
+   * that it has taken schedules its successor only at its end.
+   */
   private long next(long end) {
-    long next = NEVER;
-    for (Engine engine : engines.get()) {
-      next = Math.min(next, next(engine, end));
+    while (true) {
+      long next = NEVER;
+      for (Engine engine : engines.get()) {
+        next = Math.min(next, next(engine, end));
+      }
+      if (takenTimers() == settledTimers) {
+        return next;
+      }
+      settle();
     }
-    return next;
   }
 
   private long next(Engine engine, long end) {

@@ -67,6 +67,12 @@ public final class LocalEngine {
     CronDriver.start(engine, host.newLoop("mini-redis"), () -> {});
   }
 
+  /** An engine that reads this clock instead of {@link #clock}. */
+  public static LocalEngine withClock(Clock other) {
+    return new LocalEngine(
+        unused -> Environment.system().withClock(other), HeapLimits.ofWholeHeap());
+  }
+
   /** An engine whose timeouts pass only with {@link #advance}. */
   public static LocalEngine withManualTicker(HeapLimits limits, String... settings) {
     return onClock(Scheduler.system()::background, limits, settings);

@@ -49,6 +49,7 @@ public final class TimerQueue {
 
   private final ConcurrentSkipListSet<TimerHandle> waiting = new ConcurrentSkipListSet<>();
   private final AtomicLong lastOrder = new AtomicLong();
+  private final AtomicLong taken = new AtomicLong();
   private volatile Runnable earlier = () -> {};
 
   /** Sets the callback for a new earliest deadline. */
@@ -89,6 +90,13 @@ public final class TimerQueue {
     return waiting.size();
   }
 
+  /**
+   * A number that rises before a thread takes a due task. Such a task may schedule further ones.
+   */
+  public long taken() {
+    return taken.get();
+  }
+
   private void run(TimerHandle due) {
     try {
       due.task.run();
@@ -121,6 +129,7 @@ public final class TimerQueue {
    */
   public void runDue(long now) {
     for (int i = 0; i < AT_ONCE && untilNext(now) == 0; i++) {
+      taken.incrementAndGet();
       TimerHandle due = waiting.pollFirst();
       if (due != null && due.nanos - now > 0) {
         waiting.add(due); // another thread took the due task
