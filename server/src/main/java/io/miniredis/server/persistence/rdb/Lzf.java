@@ -41,6 +41,9 @@ public final class Lzf {
   /** Each saved byte pays for searching this many. The step grows with the unpaid ones. */
   private static final int PAID_PER_SAVED = 32;
 
+  /** Up to this many unpaid bytes, every position is searched. */
+  private static final int FULL_SEARCH = 32;
+
   /** After this many, the search starts afresh: large steps would overlook short matches. */
   private static final int MAX_UNPAID = 16 << 10;
 
@@ -165,8 +168,12 @@ public final class Lzf {
         int candidate = reachableDistance(at - offset, places[slot] - first);
         places[slot] = at - offset + first;
         if ((int) INT_LE.get(in, at - candidate) != next) {
-          paid = at - paid < MAX_UNPAID ? paid : at;
-          at += step(at - paid);
+          if (at - paid < FULL_SEARCH) {
+            at++; // a predictable branch: the next position need not wait for its step
+          } else {
+            paid = at - paid < MAX_UNPAID ? paid : at;
+            at += step(at - paid);
+          }
           continue;
         }
         distance = candidate;
