@@ -68,12 +68,8 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- Fixed, so that two builds of one commit give the same jar. -->
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
-    <!-- The libraries run on Java 17. Tests are Java 25, except in the modules that CI also tests on an older JDK. -->
-    <maven.compiler.release>17</maven.compiler.release>
-    <maven.compiler.testRelease>25</maven.compiler.testRelease>
+    <maven.compiler.release>25</maven.compiler.release>
     <!-- Which tests run when: see "Short and full runs" in docs/internals/build.md. -->
-    <jdk17.phase>none</jdk17.phase>
-    <jdk17.excluded>slow,external</jdk17.excluded>
     <slow-and-external.phase>integration-test</slow-and-external.phase>
     <!-- The tests of frameworks/spring-boot: in the full run, or by name. -->
     <spring-boot.phase>none</spring-boot.phase>
@@ -959,37 +955,6 @@
       </build>
     </profile>
 
-    <!-- `-Djdk17=HOME` runs the short tests of some modules again, on that JDK. CI does so. -->
-    <profile>
-      <id>jdk17</id>
-      <activation>
-        <property>
-          <name>jdk17</name>
-        </property>
-      </activation>
-      <build>
-        <plugins>
-          <plugin>
-            <artifactId>maven-surefire-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>jdk17</id>
-                <phase>${jdk17.phase}</phase>
-                <goals>
-                  <goal>test</goal>
-                </goals>
-                <configuration>
-                  <jvm>${jdk17}/bin/java</jvm>
-                  <excludedGroups>${jdk17.excluded}</excludedGroups>
-                  <reportsDirectory>${project.build.directory}/surefire-reports-jdk17</reportsDirectory>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-
     <!-- The Javadoc of the public API as one set of pages, for docs/site. -->
     <profile>
       <id>site</id>
@@ -1014,7 +979,6 @@
               <header><![CDATA[<a href="{@docRoot}/../index.html" style="color: white">Mini-Redis documentation</a>]]></header>
               <bottom>Apache License 2.0</bottom>
               <outputDirectory>${project.build.directory}/javadoc</outputDirectory>
-              <release>25</release>
               <use>false</use>
               <!-- The style sheet imports them. -->
               <disableNoFonts>true</disableNoFonts>

@@ -13,11 +13,6 @@
   <name>Mini-Redis async</name>
   <description>asyncio's programming model for Java, on virtual threads and Netty.</description>
 
-  <properties>
-    <maven.compiler.release>21</maven.compiler.release>
-    <maven.compiler.testRelease>21</maven.compiler.testRelease>
-  </properties>
-
   <dependencies>
     <!-- Netty 4.2 is inside the jar, under another name: Spring Boot 3 manages 4.1. -->
     <dependency>

@@ -14,7 +14,6 @@
   <description>JMH for the hot data structures, and the Java programs of benchmarks/run.</description>
 
   <properties>
-    <maven.compiler.release>25</maven.compiler.release>
     <!-- Programs to run, not a library. -->
     <maven.deploy.skip>true</maven.deploy.skip>
 

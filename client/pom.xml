@@ -14,8 +14,6 @@
   <description>The queue for Java programs: put, get, task_done, join, and workers, on Lettuce.</description>
 
   <properties>
-    <maven.compiler.testRelease>17</maven.compiler.testRelease>
-    <jdk17.phase>integration-test</jdk17.phase>
     <japicmp.skip>false</japicmp.skip>
   </properties>
 

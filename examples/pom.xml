@@ -14,7 +14,6 @@
   <description>Small programs on the 17 subjects of a survey of Python's asyncio, and on the job queue.</description>
 
   <properties>
-    <maven.compiler.release>25</maven.compiler.release>
     <!-- Programs to read and to run, not a library. -->
     <maven.deploy.skip>true</maven.deploy.skip>
   </properties>

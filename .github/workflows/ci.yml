@@ -29,14 +29,11 @@ jobs:
       - uses: actions/setup-java@b6effb05e454b25005698d916606bdc6ffcbf961 # v5.7.0
         with:
           distribution: temurin
-          # The last one is the default.
-          java-version: |
-            17
-            25
+          java-version: 25
       - uses: ./.github/actions/maven
       # .ci/run installs Redis 8.8, Kubernetes and Helm with it.
       - uses: mamba-org/setup-micromamba@add3a49764cedee8ee24e82dfde87f5bc2914462 # v2.0.7
-      - run: sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" "JDK17_HOME=$JAVA_HOME_17_X64" .ci/run ${COMPLETE:+--complete} "-Dseed=$SEED"
+      - run: sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" .ci/run ${COMPLETE:+--complete} "-Dseed=$SEED"
         env:
           SEED: ${{ inputs.seed || '1' }}
           COMPLETE: ${{ inputs.complete && 'yes' || '' }}
@@ -54,25 +51,6 @@ jobs:
           cache: maven
       - uses: ./.github/actions/maven
       - run: mvn -B verify -Dspring-boot.phase=integration-test && .ci/count-tests
-
-  async:
-    name: The async library on its oldest JDK
-    runs-on: ubuntu-24.04
-    timeout-minutes: 20
-    steps:
-      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
-      - uses: actions/setup-java@b6effb05e454b25005698d916606bdc6ffcbf961 # v5.7.0
-        with:
-          distribution: temurin
-          # The last one is the default.
-          java-version: |
-            21
-            25
-          cache: maven
-      - uses: ./.github/actions/maven
-      - run: >-
-          mvn -B verify -pl async -am "-Djvm=$JAVA_HOME_21_X64/bin/java" '-Dtest=io/miniredis/async/**/*Test'
-          -DexcludedGroups=external -Dsurefire.failIfNoSpecifiedTests=false
 
   macos:
     name: The README's commands, macOS

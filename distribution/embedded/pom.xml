@@ -15,10 +15,6 @@
   <description>The server with search and all Stack types, for embedding. Its libraries are inside, under other names.</description>
 
   <properties>
-    <maven.compiler.testRelease>17</maven.compiler.testRelease>
-    <jdk17.phase>integration-test</jdk17.phase>
-    <!-- The slow tests start the published jar, which must work on JDK 17. -->
-    <jdk17.excluded>external</jdk17.excluded>
     <!-- The sources jar is made below, from the sources of the modules inside. -->
     <maven.source.skip>true</maven.source.skip>
     <japicmp.skip>false</japicmp.skip>

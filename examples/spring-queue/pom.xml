@@ -15,7 +15,6 @@
   <description>An application that takes requests, puts jobs and works on them.</description>
 
   <properties>
-    <maven.compiler.testRelease>17</maven.compiler.testRelease>
     <maven.deploy.skip>true</maven.deploy.skip>
   </properties>
 

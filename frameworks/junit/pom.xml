@@ -15,8 +15,6 @@
   <description>A server for each test class or test, reset before each test.</description>
 
   <properties>
-    <maven.compiler.testRelease>17</maven.compiler.testRelease>
-    <jdk17.phase>integration-test</jdk17.phase>
     <japicmp.skip>false</japicmp.skip>
     <!-- For the clients of the tests: the JVM warns when Netty 4.1 uses Unsafe. -->
     <module.jvm.flags>-Dio.netty.noUnsafe=true</module.jvm.flags>

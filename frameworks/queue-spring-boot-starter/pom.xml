@@ -15,8 +15,6 @@
   <description>Workers by @QueueListener, and a bean that puts jobs. It brings no server.</description>
 
   <properties>
-    <maven.compiler.testRelease>17</maven.compiler.testRelease>
-    <jdk17.phase>integration-test</jdk17.phase>
     <japicmp.skip>false</japicmp.skip>
     <!-- The short run has only the outbox on H2. -->
     <starter.phase>test</starter.phase>

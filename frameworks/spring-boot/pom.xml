@@ -15,9 +15,7 @@
   <description>A server for each application context of a test: as a dependency it is enough.</description>
 
   <properties>
-    <maven.compiler.testRelease>17</maven.compiler.testRelease>
     <spring-boot-3.phase>none</spring-boot-3.phase>
-    <spring-boot-3.jvm />
     <japicmp.skip>false</japicmp.skip>
     <!-- For the clients of the tests: the JVM warns when Netty 4.1 uses Unsafe. -->
     <module.jvm.flags>-Dio.netty.noUnsafe=true</module.jvm.flags>
@@ -181,15 +179,13 @@
             <phase>${spring-boot.phase}</phase>
           </execution>
           <execution>
-            <!-- The same test classes again, with Spring Boot 3 and what it brings along: in the full run.
-                 With -Djdk17 they run on that JDK, so one run covers the oldest versions of both. -->
+            <!-- The same test classes again, with Spring Boot 3 and what it brings along: in the full run. -->
             <id>spring-boot-3</id>
             <phase>${spring-boot-3.phase}</phase>
             <goals>
               <goal>test</goal>
             </goals>
             <configuration>
-              <jvm>${spring-boot-3.jvm}</jvm>
               <systemPropertyVariables>
                 <spring-boot.expected>${spring-boot3.version}</spring-boot.expected>
               </systemPropertyVariables>
@@ -257,18 +253,6 @@
       <id>full</id>
       <properties>
         <spring-boot-3.phase>integration-test</spring-boot-3.phase>
-      </properties>
-    </profile>
-    <profile>
-      <id>jdk17</id>
-      <activation>
-        <property>
-          <name>jdk17</name>
-        </property>
-      </activation>
-      <properties>
-        <spring-boot-3.phase>integration-test</spring-boot-3.phase>
-        <spring-boot-3.jvm>${jdk17}/bin/java</spring-boot-3.jvm>
       </properties>
     </profile>
   </profiles>
