@@ -1,6 +1,5 @@
 package io.miniredis.lua;
 
-import io.miniredis.backport.Lists;
 import io.miniredis.lua.Ast.Expr;
 import io.miniredis.lua.Ast.Operator;
 import io.miniredis.lua.Ast.Variable;
@@ -311,7 +310,7 @@ abstract class ExpressionCompiler extends BytecodeWriter {
   private void constructor(Ast.Constructor c, int target) {
     long elements = c.items().stream().filter(i -> i.key() == null).count();
     long others = c.items().size() - elements;
-    Ast.Item last = c.items().isEmpty() ? null : Lists.last(c.items());
+    Ast.Item last = c.items().isEmpty() ? null : c.items().getLast();
     boolean open = last != null && last.key() == null && isOpen(last.value());
     line = c.line();
     int arraySize = (int) (open ? elements - 1 : elements);

@@ -1,7 +1,5 @@
 package io.miniredis.protocol;
 
-import io.miniredis.backport.MoreMath;
-
 /**
  * Generates the decimal digits of a double, almost always the fewest that read back as the same
  * double.
@@ -195,6 +193,6 @@ final class Grisu2 {
 
   /** Returns the upper half of an unsigned product, rounded. */
   private static long product(long a, long b) {
-    return MoreMath.unsignedMultiplyHigh(a, b) + ((a * b) >>> 63);
+    return Math.unsignedMultiplyHigh(a, b) + ((a * b) >>> 63);
   }
 }

@@ -1,6 +1,5 @@
 package io.miniredis.embedded;
 
-import io.miniredis.backport.Threads;
 import io.miniredis.server.EmbeddedCluster;
 import io.miniredis.server.EmbeddedReplicationGroup;
 import io.miniredis.server.MiniRedis;
@@ -54,7 +53,8 @@ final class UnloadingProgram {
 
   /** A thread of the container: it is older than the application, and outlives it. */
   private static ExecutorService caller() {
-    ExecutorService caller = Executors.newSingleThreadExecutor(Threads.daemons("caller"));
+    ExecutorService caller =
+        Executors.newSingleThreadExecutor(Thread.ofPlatform().daemon().name("caller").factory());
     caller.execute(() -> {});
     return caller;
   }

@@ -1,6 +1,5 @@
 package io.miniredis.standalone;
 
-import io.miniredis.backport.Threads;
 import java.lang.ref.Reference;
 import java.lang.ref.ReferenceQueue;
 import java.lang.ref.SoftReference;
@@ -29,7 +28,7 @@ final class HeapWatchdog {
    */
   static void start(Runnable onExhausted) {
     HeapWatchdog watchdog = new HeapWatchdog();
-    Threads.startDaemon("mini-redis-heap", () -> watchdog.run(onExhausted));
+    Thread.ofPlatform().daemon().name("mini-redis-heap").start(() -> watchdog.run(onExhausted));
   }
 
   private void run(Runnable onExhausted) {

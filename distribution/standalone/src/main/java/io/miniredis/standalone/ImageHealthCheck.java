@@ -1,6 +1,5 @@
 package io.miniredis.standalone;
 
-import io.miniredis.backport.Threads;
 import io.miniredis.server.config.table.ContainerImage;
 import io.miniredis.server.wiring.StartOptions;
 import java.util.concurrent.locks.LockSupport;
@@ -16,8 +15,8 @@ final class ImageHealthCheck {
   /** Lets the server answer the health check, if it runs in the image. */
   static StartOptions addTo(StartOptions options) {
     return ContainerImage.isThisProcess()
-        ? options.healthChecks(
-            port -> Threads.startDaemon("health:" + port, ImageHealthCheck::park))
+        ? options.healthChecks(port ->
+            Thread.ofPlatform().daemon().name("health:" + port).start(ImageHealthCheck::park))
         : options;
   }
 

@@ -1,6 +1,5 @@
 package io.miniredis.standalone;
 
-import io.miniredis.backport.MoreMath;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.config.type.FileErrors;
@@ -56,6 +55,6 @@ final class OomScore {
   }
 
   private void write(int score) throws IOException {
-    Files.writeString(file, Integer.toString(MoreMath.clamp(score, -MAX, MAX)));
+    Files.writeString(file, Integer.toString(Math.clamp(score, -MAX, MAX)));
   }
 }

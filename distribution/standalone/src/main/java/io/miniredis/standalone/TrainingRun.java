@@ -1,6 +1,5 @@
 package io.miniredis.standalone;
 
-import io.miniredis.backport.Lists;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -102,7 +101,7 @@ public final class TrainingRun {
       List<TrainingClient> clients = new ArrayList<>();
       while (clients.size() < Math.min(rounds, IDLE_CLIENTS)) {
         clients.add(new TrainingClient(port));
-        Lists.last(clients).run("PING");
+        clients.getLast().run("PING");
       }
       for (TrainingClient client : clients) {
         client.resetOnClose();

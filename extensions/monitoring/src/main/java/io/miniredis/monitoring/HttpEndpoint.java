@@ -2,7 +2,6 @@ package io.miniredis.monitoring;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.miniredis.backport.Threads;
 import io.miniredis.server.http.HttpExchange;
 import io.miniredis.server.http.HttpListener;
 import java.io.IOException;
@@ -38,7 +37,8 @@ final class HttpEndpoint implements AutoCloseable {
   private final Set<HttpExchange> scrapers = ConcurrentHashMap.newKeySet();
   private final AtomicBoolean scrapeDue = new AtomicBoolean();
   private final ExecutorService scrapeThread =
-      Executors.newSingleThreadExecutor(Threads.daemons("mini-redis-metrics"));
+      Executors.newSingleThreadExecutor(
+          Thread.ofPlatform().daemon().name("mini-redis-metrics").factory());
   private final HttpListener listener;
 
   /**

@@ -12,7 +12,6 @@ import io.micrometer.core.instrument.binder.system.ProcessorMetrics;
 import io.micrometer.core.instrument.binder.system.UptimeMetrics;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
-import io.miniredis.backport.Threads;
 import io.miniredis.monitoring.HttpEndpoint.Reply;
 import io.miniredis.server.http.HttpListener;
 import io.miniredis.server.metrics.MonitoredServer;
@@ -42,7 +41,8 @@ public final class MetricsEndpoint implements AutoCloseable {
       new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
   private final JvmGcMetrics collector = new JvmGcMetrics();
   private final ScheduledExecutorService timer =
-      Executors.newSingleThreadScheduledExecutor(Threads.daemons("mini-redis-probe"));
+      Executors.newSingleThreadScheduledExecutor(
+          Thread.ofPlatform().daemon().name("mini-redis-probe").factory());
   private final HttpEndpoint http;
 
   /**

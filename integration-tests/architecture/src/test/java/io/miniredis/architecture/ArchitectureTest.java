@@ -51,7 +51,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 class ArchitectureTest {
   private static final String PROTOCOL = "io.miniredis.protocol..";
-  private static final String BACKPORT = "io.miniredis.backport";
   private static final String SERVER = "io.miniredis.server";
   private static final String NET = SERVER + "..net..";
   private static final String ENGINE = SERVER + ".engine..";
@@ -69,7 +68,7 @@ class ArchitectureTest {
   private static final String LAUNCHER = "io.miniredis.standalone";
 
   private static final String[] JAVA_AND_ANNOTATIONS = {
-    "java..", BACKPORT, "org.jspecify.annotations..", "com.google.errorprone.annotations.."
+    "java..", "org.jspecify.annotations..", "com.google.errorprone.annotations.."
   };
 
   static final JavaClasses ALL_MODULES =
@@ -84,8 +83,7 @@ class ArchitectureTest {
    * own.
    */
   private static final JavaClasses PRODUCT =
-      ALL_MODULES.that(
-          resideInAnyPackage(BACKPORT, PROTOCOL, LUA, SERVER + "..", STACK, LAUNCHER + ".."));
+      ALL_MODULES.that(resideInAnyPackage(PROTOCOL, LUA, SERVER + "..", STACK, LAUNCHER + ".."));
 
   /** Without this, a module that is missing from the class path would pass every rule. */
   @Test
@@ -107,7 +105,7 @@ class ArchitectureTest {
         .resideInAPackage(SERVER + "..")
         .should()
         .onlyDependOnClassesThat(
-            resideInAnyPackage(SERVER + "..", LUA, PROTOCOL, BACKPORT)
+            resideInAnyPackage(SERVER + "..", LUA, PROTOCOL)
                 .or(resideOutsideOfPackage("io.miniredis..")))
         .because("it finds extensions as services, and runs without them")
         .check(ALL_MODULES);
@@ -536,7 +534,6 @@ class ArchitectureTest {
               usersOf(
                   "(Thread|\\w*ThreadPoolExecutor|ThreadPerTaskExecutor|\\w*EventLoopGroup).<init>",
                   "Thread.(of|start)(Virtual|Platform)\\w*",
-                  "Threads.(startDaemon|daemons)",
                   "Executors.new\\w+",
                   "ForkJoinPool.\\w+",
                   "CompletableFuture.\\w+Async\\((?!.*Executor\\)).*"))
@@ -639,10 +636,7 @@ class ArchitectureTest {
      */
     private static Set<String> usersOf(String... methods) {
       Pattern wanted =
-          Pattern.compile(
-              "(java|io.netty|io.miniredis.backport)[\\w.]*\\.("
-                  + String.join("|", methods)
-                  + ")(\\(.*)?");
+          Pattern.compile("(java|io.netty)[\\w.]*\\.(" + String.join("|", methods) + ")(\\(.*)?");
       Set<String> users = new TreeSet<>();
       for (JavaClass type : ALL_MODULES) {
         if (isChecked(type.getPackageName())

@@ -3,7 +3,6 @@ package io.miniredis.server.admin;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
-import io.miniredis.backport.Timeouts;
 import io.miniredis.server.cluster.ClusterNode;
 import io.miniredis.server.cluster.MemberMode;
 import io.miniredis.server.cluster.membership.MemberList;
@@ -18,6 +17,7 @@ import io.miniredis.server.config.Config;
 import io.miniredis.server.config.ConnectionUri;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.console.ConsoleNodes;
+import io.miniredis.server.engine.clock.Timeouts;
 import io.miniredis.server.net.ConsoleConnection;
 import io.miniredis.server.net.NetworkServer;
 import io.miniredis.server.queue.QueueExtension;

@@ -1,6 +1,5 @@
 package io.miniredis.server.config;
 
-import io.miniredis.backport.Lists;
 import io.miniredis.server.config.table.Setting;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.config.type.FileErrors;
@@ -461,7 +460,7 @@ public final class Config {
         notifyListener(setting, old, next, notified, undo);
       } catch (ConfigException e) {
         replaceValues(old);
-        Lists.reversed(undo).forEach(Config::restoreOldValue);
+        undo.reversed().forEach(Config::restoreOldValue);
         return new Refusal(setting, e);
       }
     }

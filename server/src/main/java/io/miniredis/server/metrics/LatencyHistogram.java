@@ -1,6 +1,5 @@
 package io.miniredis.server.metrics;
 
-import io.miniredis.backport.MoreMath;
 import java.util.Arrays;
 
 /**
@@ -116,7 +115,7 @@ public final class LatencyHistogram {
   }
 
   private static int index(long nanos) {
-    long n = MoreMath.clamp(nanos, 0, MAX_NANOS);
+    long n = Math.clamp(nanos, 0, MAX_NANOS);
     int shift = Math.max(0, Long.SIZE - 1 - Long.numberOfLeadingZeros(n | 1) - SUB_BITS);
     return (shift << SUB_BITS) + (int) (n >>> shift);
   }

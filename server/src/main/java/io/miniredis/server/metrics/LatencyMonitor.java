@@ -1,6 +1,5 @@
 package io.miniredis.server.metrics;
 
-import io.miniredis.backport.Lists;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -34,7 +33,7 @@ public final class LatencyMonitor {
       String event, List<Sample> samples, long maxMillis, long count, long totalMillis) {
     /** The latest sample. */
     public Sample latest() {
-      return Lists.last(samples);
+      return samples.getLast();
     }
   }
 

@@ -1,7 +1,5 @@
 package io.miniredis.server.net;
 
-import io.miniredis.backport.MoreMath;
-
 /**
  * Decides from samples of the load how many event loops to use.
  *
@@ -113,7 +111,7 @@ final class LoopScaler {
   }
 
   private void shrinkIfCalm(Sample sample) {
-    int enough = MoreMath.clamp((long) Math.ceil(sample.total / COMFORTABLE), 1, loops);
+    int enough = Math.clamp((long) Math.ceil(sample.total / COMFORTABLE), 1, loops);
     if (enough >= inUse && calm >= 0) {
       calm = 0;
       return;

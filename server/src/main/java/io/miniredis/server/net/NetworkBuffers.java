@@ -1,6 +1,5 @@
 package io.miniredis.server.net;
 
-import io.miniredis.backport.MoreMath;
 import io.netty.buffer.AbstractByteBufAllocator;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
@@ -44,7 +43,7 @@ final class NetworkBuffers extends AbstractByteBufAllocator {
    * as Netty's buffer pool grows.
    */
   long maxUnread() {
-    return MoreMath.clamp(
+    return Math.clamp(
         POOL_AND_UNREAD * sixteenth - pooledBytes(),
         MIN_UNREAD * sixteenth,
         MAX_UNREAD * sixteenth);

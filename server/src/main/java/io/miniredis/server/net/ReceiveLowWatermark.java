@@ -1,6 +1,5 @@
 package io.miniredis.server.net;
 
-import io.miniredis.backport.MoreMath;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Settings;
 import io.netty.channel.Channel;
@@ -42,7 +41,7 @@ final class ReceiveLowWatermark {
    */
   void update(int read, long missing) {
     boolean collects = bytes > NORMAL || (read <= TINY_READ && missing > read && isAllowed());
-    int wanted = collects ? MoreMath.clamp(missing, NORMAL, HIGHEST) : NORMAL;
+    int wanted = collects ? Math.clamp(missing, NORMAL, HIGHEST) : NORMAL;
     if (wanted != bytes && channel.isActive()) {
       bytes = wanted;
       channel.config().setOption(SO_RCVLOWAT, wanted);

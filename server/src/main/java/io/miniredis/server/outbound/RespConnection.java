@@ -1,8 +1,8 @@
 package io.miniredis.server.outbound;
 
-import io.miniredis.backport.Timeouts;
 import io.miniredis.protocol.ReplyParser;
 import io.miniredis.server.config.Config;
+import io.miniredis.server.engine.clock.Timeouts;
 import io.miniredis.server.tls.ExpectedPeerNames;
 import io.miniredis.server.tls.TlsContext;
 import io.miniredis.server.tls.TlsException;

@@ -1,6 +1,5 @@
 package io.miniredis.server.persistence;
 
-import io.miniredis.backport.Lists;
 import io.miniredis.server.config.type.FileErrors;
 import io.miniredis.server.engine.clock.Clock;
 import io.miniredis.server.persistence.aof.AppendOnlyFile;
@@ -100,7 +99,7 @@ public final class Backup {
     try {
       try {
         last = write(jobs, bases);
-        LOG.info("The backup is sealed: {}", Lists.last(last.files()));
+        LOG.info("The backup is sealed: {}", last.files().getLast());
       } catch (IOException | RuntimeException | OutOfMemoryError e) {
         String reason = verdict.getNow("");
         last = failed(reason.isEmpty() ? FileErrors.describe(e) : reason);

@@ -1,6 +1,5 @@
 package io.miniredis.server.persistence;
 
-import io.miniredis.backport.Lists;
 import io.miniredis.server.config.type.FileErrors;
 import io.miniredis.server.persistence.aof.StoredAof;
 import io.miniredis.server.persistence.disk.Disk;
@@ -92,8 +91,8 @@ final class KnownSnapshot {
     }
     try {
       StoredAof aof = found.findAof();
-      if (aof != null && !aof.parts().isEmpty() && disk.exists(Lists.last(aof.parts()))) {
-        try (Disk.Appender last = disk.append(Lists.last(aof.parts()))) {
+      if (aof != null && !aof.parts().isEmpty() && disk.exists(aof.parts().getLast())) {
+        try (Disk.Appender last = disk.append(aof.parts().getLast())) {
           last.force(); // its closing marks count for the fingerprint too
         }
         String parts = Fingerprint.of(disk, aof.parts());

@@ -1,12 +1,12 @@
 package io.miniredis.server.persistence;
 
-import io.miniredis.backport.Timeouts;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Setting;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.config.type.FileErrors;
 import io.miniredis.server.engine.Engine;
 import io.miniredis.server.engine.ReadGate;
+import io.miniredis.server.engine.clock.Timeouts;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.persistence.PersistenceLifecycle.State;
 import io.miniredis.server.persistence.aof.AppendOnlyFile;

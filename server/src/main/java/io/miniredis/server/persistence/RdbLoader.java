@@ -1,6 +1,5 @@
 package io.miniredis.server.persistence;
 
-import io.miniredis.backport.MoreMath;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.engine.Engine;
 import io.miniredis.server.engine.keyspace.Dataset;
@@ -227,7 +226,7 @@ final class RdbLoader implements RdbVisitor {
   @Override
   public void sizes(long count, long expiring) {
     keys.expect(
-        database, limit.keysToExpect(MoreMath.clamp(count, 0, in.remaining() / MIN_KEY_LENGTH)));
+        database, limit.keysToExpect(Math.clamp(count, 0, in.remaining() / MIN_KEY_LENGTH)));
   }
 
   @Override

@@ -1,6 +1,5 @@
 package io.miniredis.server.persistence;
 
-import io.miniredis.backport.MoreMath;
 import io.miniredis.server.config.type.SavePoint;
 import io.miniredis.server.engine.clock.Clock;
 import io.miniredis.server.persistence.aof.AppendOnlyFile;
@@ -127,7 +126,7 @@ final class SaveStatus {
    * it fails.
    */
   boolean shouldRetryAppending() {
-    return hasPassed(SECOND << MoreMath.clamp(failedRewrites - 1, 0, MAX_DOUBLINGS), MINUTE);
+    return hasPassed(SECOND << Math.clamp(failedRewrites - 1, 0, MAX_DOUBLINGS), MINUTE);
   }
 
   /**
@@ -138,8 +137,7 @@ final class SaveStatus {
     return failedRewrites < FAILURES_BEFORE_WAITING
         ? hasPassed(SECOND, SECOND)
         : hasPassed(
-            MINUTE << MoreMath.clamp(failedRewrites - FAILURES_BEFORE_WAITING, 0, MAX_DOUBLINGS),
-            HOUR);
+            MINUTE << Math.clamp(failedRewrites - FAILURES_BEFORE_WAITING, 0, MAX_DOUBLINGS), HOUR);
   }
 
   private boolean hasPassed(long millis, long most) {

@@ -1,6 +1,5 @@
 package io.miniredis.server.pubsub;
 
-import io.miniredis.backport.Lists;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
@@ -131,7 +130,7 @@ final class LoopSubscribers {
   }
 
   private void remove(Subscription subscription) {
-    Subscription last = Lists.removeLast(subscriptions);
+    Subscription last = subscriptions.removeLast();
     if (last != subscription) {
       last.index = subscription.index;
       subscriptions.set(subscription.index, last);

@@ -2,7 +2,6 @@ package io.miniredis.server.scripting;
 
 import static io.miniredis.lua.Nil.NIL;
 
-import io.miniredis.backport.Lists;
 import io.miniredis.lua.LuaBuffer;
 import io.miniredis.lua.LuaError;
 import io.miniredis.lua.LuaLibrary;
@@ -227,7 +226,7 @@ final class StructLibrary {
   }
 
   private static long takeSize(List<Object> results) {
-    Object last = results.isEmpty() ? NIL : Lists.removeLast(results);
+    Object last = results.isEmpty() ? NIL : results.removeLast();
     if (!(last instanceof Double d)) {
       throw LuaError.of("format 'c0' needs a previous size");
     }

@@ -2,7 +2,6 @@ package io.miniredis.server.wiring;
 
 import static java.util.Objects.requireNonNull;
 
-import io.miniredis.backport.Lists;
 import io.miniredis.server.admin.ConsoleDeployment;
 import io.miniredis.server.cluster.ClusterNode;
 import io.miniredis.server.cluster.MemberMode;
@@ -179,7 +178,7 @@ public final class ClusterBootstrap {
         ClusterLayout.of(
                 config,
                 ConnectionUri.host(config),
-                config.isOn(Settings.TLS_CLUSTER) ? Lists.reversed(ports) : ports,
+                config.isOn(Settings.TLS_CLUSTER) ? ports.reversed() : ports,
                 data)
             .withRestoredSlots();
     InitialData.DataFile file = data == null || data.hasRaftLog() ? null : data.source();

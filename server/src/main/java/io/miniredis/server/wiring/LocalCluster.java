@@ -2,7 +2,6 @@ package io.miniredis.server.wiring;
 
 import static java.util.Objects.requireNonNull;
 
-import io.miniredis.backport.Lists;
 import io.miniredis.server.cluster.ClusterNode;
 import io.miniredis.server.cluster.MemberMode;
 import io.miniredis.server.cluster.local.LocalNetwork;
@@ -144,7 +143,7 @@ public final class LocalCluster {
         port = server.port();
       }
       addresses.add(new NodeAddress(host, port, 0));
-      groups.get(i % options.masters).add(Lists.last(addresses));
+      groups.get(i % options.masters).add(addresses.getLast());
     }
     for (int i = 0; i < size; i++) {
       Server listening = onFreePorts.get(i);

@@ -1,6 +1,5 @@
 package io.miniredis.standalone.logging;
 
-import io.miniredis.backport.Threads;
 import io.miniredis.server.config.type.LogFormat;
 import io.miniredis.server.config.type.LogLevel;
 import io.miniredis.server.engine.clock.Clock;
@@ -83,7 +82,7 @@ final class AsyncLogWriter {
 
   private void start() {
     if (!started.get() && started.compareAndSet(false, true)) {
-      Threads.startDaemon("mini-redis-log", this::run);
+      Thread.ofPlatform().daemon().name("mini-redis-log").start(this::run);
     }
   }
 

@@ -1,6 +1,5 @@
 package io.miniredis.console.http;
 
-import io.miniredis.backport.Threads;
 import io.miniredis.server.http.HttpExchange;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -38,9 +37,11 @@ public final class RequestThreads implements AutoCloseable {
   private final LongSupplier nanos;
   private final Consumer<HttpExchange> handler;
   private final ExecutorService pool =
-      Executors.newCachedThreadPool(Threads.daemons("mini-redis-console"));
+      Executors.newCachedThreadPool(
+          Thread.ofPlatform().daemon().name("mini-redis-console").factory());
   private final ScheduledExecutorService watchdog =
-      Executors.newSingleThreadScheduledExecutor(Threads.daemons("mini-redis-console-watchdog"));
+      Executors.newSingleThreadScheduledExecutor(
+          Thread.ofPlatform().daemon().name("mini-redis-console-watchdog").factory());
 
   public RequestThreads(LongSupplier nanos, Consumer<HttpExchange> handler) {
     this.handler = handler;

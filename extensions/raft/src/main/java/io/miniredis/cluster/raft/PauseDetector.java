@@ -2,7 +2,6 @@ package io.miniredis.cluster.raft;
 
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
-import io.miniredis.backport.Threads;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 import java.util.function.Consumer;
@@ -24,7 +23,8 @@ final class PauseDetector {
   private final LongSupplier clock;
   private final LongSupplier collectorTime;
   private final Consumer<String> log;
-  private final Thread thread = Threads.daemons("mini-redis-pause-detector").newThread(this::run);
+  private final Thread thread =
+      Thread.ofPlatform().daemon().name("mini-redis-pause-detector").unstarted(this::run);
   private long checked;
   private long collected;
   private long recentUntil;

@@ -13,7 +13,6 @@ import com.alipay.sofa.jraft.option.LogStorageOptions;
 import com.alipay.sofa.jraft.storage.LogStorage;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.WireFormat;
-import io.miniredis.backport.Threads;
 import io.miniredis.server.cluster.spi.DiskSpace;
 import io.miniredis.server.persistence.disk.Disk;
 import java.io.IOException;
@@ -239,7 +238,7 @@ public final class RaftLogStorage implements LogStorage {
         compacted
             .thenApplyAsync(
                 succeeded -> succeeded && compact(firstIndexKept),
-                task -> Threads.startDaemon("mini-redis-raft-compaction", task))
+                task -> Thread.ofPlatform().daemon().name("mini-redis-raft-compaction").start(task))
             .exceptionally(error -> fail(new IOException("Cannot compact the Raft log", error)));
     return true;
   }

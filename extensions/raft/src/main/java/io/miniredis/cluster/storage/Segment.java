@@ -1,6 +1,5 @@
 package io.miniredis.cluster.storage;
 
-import io.miniredis.backport.MoreMath;
 import io.miniredis.server.persistence.disk.Disk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -196,7 +195,7 @@ final class Segment {
   }
 
   void dropAfter(long index) {
-    count = MoreMath.clamp(index + 1 - firstIndex, 0, count);
+    count = Math.clamp(index + 1 - firstIndex, 0, count);
   }
 
   private boolean isHeader(ByteBuffer file, int at) {

@@ -2,7 +2,6 @@ package io.miniredis.search.aggregate;
 
 import static java.util.Objects.requireNonNull;
 
-import io.miniredis.backport.Lists;
 import io.miniredis.search.argument.SearchError;
 import io.miniredis.search.execution.Deadline;
 import io.miniredis.search.execution.GatheredHits;
@@ -211,7 +210,7 @@ public final class Pipeline {
   /** Returns whether the rows have ended. */
   private boolean fill(List<Map<String, Object>> rows, long max) {
     while (rows.size() < max) {
-      Row row = Lists.last(processors).next();
+      Row row = processors.getLast().next();
       if (row == null) {
         return true;
       }
@@ -266,7 +265,7 @@ public final class Pipeline {
   /** Notes the next step, if it is the first that keeps only some of its rows. */
   void keepsOnly(UnaryOperator<RowSource> step) {
     if (candidates == null && !grouped) {
-      candidates = step.apply(Lists.last(processors));
+      candidates = step.apply(processors.getLast());
     }
   }
 
@@ -290,7 +289,7 @@ public final class Pipeline {
   // ---- processors
 
   void add(String type, UnaryOperator<RowSource> processor) {
-    processors.add(new Processor(type, processor.apply(Lists.last(processors)), this::deadline));
+    processors.add(new Processor(type, processor.apply(processors.getLast()), this::deadline));
   }
 
   void addFilter(String type, Predicate<Row> keeps) {

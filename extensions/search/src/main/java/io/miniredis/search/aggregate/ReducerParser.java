@@ -1,6 +1,5 @@
 package io.miniredis.search.aggregate;
 
-import io.miniredis.backport.Lists;
 import io.miniredis.search.argument.SearchError;
 import io.miniredis.search.argument.SearchOptions;
 import io.miniredis.search.argument.Utf8;
@@ -127,6 +126,6 @@ final class ReducerParser {
       throw SearchError.PARSE_ARGS.of("Missing arguments for " + function);
     }
     inputs.add(syntax.read(args, function));
-    return Lists.last(inputs);
+    return inputs.getLast();
   }
 }

@@ -1,6 +1,5 @@
 package io.miniredis.search.command;
 
-import io.miniredis.backport.Lists;
 import io.miniredis.search.index.IndexErrors;
 import io.miniredis.search.index.IndexRights;
 import io.miniredis.search.index.IndexView;
@@ -86,7 +85,7 @@ final class DocumentDeletion {
     call.useDatabase(Indexes.DATABASE);
     call.forEachLinked(
         batch.stream().map(IndexedDocument::key).toList(), linked -> delete(call, linked));
-    deletedId = batch.isEmpty() ? deletedId : Lists.last(batch).id();
+    deletedId = batch.isEmpty() ? deletedId : batch.getLast().id();
     return isLast;
   }
 

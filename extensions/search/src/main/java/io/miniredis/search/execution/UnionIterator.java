@@ -1,6 +1,5 @@
 package io.miniredis.search.execution;
 
-import io.miniredis.backport.Lists;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -49,7 +48,7 @@ final class UnionIterator extends QueryIterator {
     int found = ahead.isEmpty() ? END : ahead.element().iterator.current;
     while (!ahead.isEmpty() && ahead.element().iterator.current == found) {
       here.add(ahead.remove());
-      matching.add(Lists.last(here).iterator);
+      matching.add(here.getLast().iterator);
     }
     return found;
   }

@@ -1,6 +1,5 @@
 package io.miniredis.search.expression;
 
-import io.miniredis.backport.Lists;
 import io.miniredis.search.argument.SearchError;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.value.bytes.Case;
@@ -191,7 +190,7 @@ record FunctionCall(String name, List<Operand> arguments) {
     List<Object> values = new ArrayList<>();
     for (int i = first; i < arguments.size(); i++) {
       values.add(value(i, row));
-      row.allocate(COPIES * Values.heapBytes(Lists.last(values)));
+      row.allocate(COPIES * Values.heapBytes(values.getLast()));
     }
     return values;
   }

@@ -1,6 +1,5 @@
 package io.miniredis.search.expression;
 
-import io.miniredis.backport.MoreMath;
 import io.miniredis.search.argument.SearchError;
 import io.miniredis.search.argument.Utf8;
 import java.util.ArrayList;
@@ -47,8 +46,8 @@ final class StringFunctions {
    * last byte.
    */
   static Object substring(byte[] text, long offset, long count) {
-    int from = MoreMath.clamp(offset < 0 ? text.length + offset : offset, 0, text.length);
-    int to = MoreMath.clamp(count < 0 ? text.length + count : from + count, from, text.length);
+    int from = Math.clamp(offset < 0 ? text.length + offset : offset, 0, text.length);
+    int to = Math.clamp(count < 0 ? text.length + count : from + count, from, text.length);
     return Utf8.decode(Arrays.copyOfRange(text, from, to));
   }
 

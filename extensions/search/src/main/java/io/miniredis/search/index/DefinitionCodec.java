@@ -1,6 +1,5 @@
 package io.miniredis.search.index;
 
-import io.miniredis.backport.Lists;
 import io.miniredis.search.argument.SearchOptions;
 import io.miniredis.search.argument.Utf8;
 import io.miniredis.search.schema.IndexDefinition;
@@ -144,7 +143,7 @@ final class DefinitionCodec {
         throw new BufferUnderflowException();
       }
       record.add(new byte[length]);
-      in.get(Lists.last(record));
+      in.get(record.getLast());
     }
     return record;
   }

@@ -1,6 +1,5 @@
 package io.miniredis.search.query;
 
-import io.miniredis.backport.MoreMath;
 import io.miniredis.search.argument.SearchError;
 import io.miniredis.server.value.bytes.Case;
 import io.miniredis.server.value.bytes.Slice;
@@ -25,7 +24,7 @@ public record QueryAttributes(
       case "slop" -> {
         check(number.isLong() && number.asLong() >= -1, name, value);
         yield new QueryAttributes(
-            weight, MoreMath.clamp(number.asLong(), -1, Integer.MAX_VALUE), inOrder, phonetic);
+            weight, Math.clamp(number.asLong(), -1, Integer.MAX_VALUE), inOrder, phonetic);
       }
       case "inorder" -> new QueryAttributes(weight, slop, bool(name, value), phonetic);
       case "phonetic" -> new QueryAttributes(weight, slop, inOrder, bool(name, value));

@@ -1,6 +1,5 @@
 package io.miniredis.search.query;
 
-import io.miniredis.backport.Lists;
 import io.miniredis.search.argument.SearchError;
 import io.miniredis.search.argument.Utf8;
 import io.miniredis.search.text.Tokenizer;
@@ -71,7 +70,7 @@ final class QueryLexer {
     while (at < query.length()) {
       at = scan(at);
     }
-    tokens.add(new QueryToken(Kind.END, "", tokens.isEmpty() ? 0 : Lists.last(tokens).offset));
+    tokens.add(new QueryToken(Kind.END, "", tokens.isEmpty() ? 0 : tokens.getLast().offset));
   }
 
   /** Whether the query is in dialect 1. */
@@ -129,7 +128,7 @@ final class QueryLexer {
     if (query.startsWith("=>", at)) {
       return add(Kind.SYMBOL, at, at, at + 2);
     }
-    boolean compares = !isLegacy() && !tokens.isEmpty() && Lists.last(tokens).kind == Kind.FIELD;
+    boolean compares = !isLegacy() && !tokens.isEmpty() && tokens.getLast().kind == Kind.FIELD;
     for (String comparison : COMPARISONS) {
       if (compares
           && !isComparisonSign(at - 1)

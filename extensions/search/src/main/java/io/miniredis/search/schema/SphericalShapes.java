@@ -1,6 +1,5 @@
 package io.miniredis.search.schema;
 
-import io.miniredis.backport.Lists;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -179,7 +178,7 @@ final class SphericalShapes {
 
   /** Repeats one turn to both sides, so that no seam is on the map, and closes it at the pole. */
   private static List<Coordinate> aroundPole(List<Coordinate> turn, double pole) {
-    double width = 360 * Math.rint((Lists.last(turn).x - turn.get(0).x) / 360);
+    double width = 360 * Math.rint((turn.getLast().x - turn.get(0).x) / 360);
     List<Coordinate> path = new ArrayList<>();
     for (int i = -TURNS / 2; i < TURNS / 2; i++) {
       for (Coordinate place : turn.subList(path.isEmpty() ? 0 : 1, turn.size())) {
@@ -188,7 +187,7 @@ final class SphericalShapes {
     }
     Coordinate first = path.get(0);
     path.addAll(
-        List.of(new Coordinate(Lists.last(path).x, pole), new Coordinate(first.x, pole), first));
+        List.of(new Coordinate(path.getLast().x, pole), new Coordinate(first.x, pole), first));
     return path;
   }
 

@@ -1,6 +1,5 @@
 package io.miniredis.search.text;
 
-import io.miniredis.backport.Lists;
 import io.miniredis.search.text.Tokenizer.Word;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -31,7 +30,7 @@ public record Summarizer(int fragments, int length, String separator) {
     }
 
     int end() {
-      return Lists.last(matches).end();
+      return matches.getLast().end();
     }
   }
 
@@ -85,10 +84,10 @@ public record Summarizer(int fragments, int length, String separator) {
       if (all.isEmpty() || gap >= MAX_MATCH_DISTANCE) {
         all.add(new Fragment());
       } else {
-        Lists.last(all).otherWords += gap;
+        all.getLast().otherWords += gap;
       }
-      Lists.last(all).matches.add(word);
-      Lists.last(all).terms.add(word.term());
+      all.getLast().matches.add(word);
+      all.getLast().terms.add(word.term());
       gap = 0;
     }
     return all;

@@ -1,6 +1,5 @@
 package io.miniredis.stack.json;
 
-import io.miniredis.backport.MoreMath;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.CommandSpec;
@@ -58,7 +57,7 @@ final class JsonArrayCommands {
 
   /** The position of the element at an index, or of the nearest one. */
   static int nearest(long index, JsonNode array) {
-    return MoreMath.clamp(absolute(index, array), 0, Math.max(0, array.size() - 1));
+    return Math.clamp(absolute(index, array), 0, Math.max(0, array.size() - 1));
   }
 
   private static void add(

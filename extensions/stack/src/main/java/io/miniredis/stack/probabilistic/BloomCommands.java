@@ -5,7 +5,6 @@ import static io.miniredis.stack.probabilistic.ProbabilisticCalls.requireArity;
 import static io.miniredis.stack.probabilistic.ProbabilisticCalls.store;
 import static io.miniredis.stack.probabilistic.ProbabilisticCalls.writable;
 
-import io.miniredis.backport.Lists;
 import io.miniredis.protocol.SharedReplies;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.engine.Call;
@@ -188,7 +187,7 @@ final class BloomCommands {
     List<Insertion> results = new ArrayList<>(call.argc() - options.firstItem);
     for (int i = options.firstItem; i < call.argc(); i++) {
       results.add(filter.add(call.arg(i), guard));
-      if (Lists.last(results) == Insertion.FULL) {
+      if (results.getLast() == Insertion.FULL) {
         break;
       }
     }

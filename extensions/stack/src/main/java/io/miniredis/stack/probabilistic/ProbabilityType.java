@@ -1,6 +1,5 @@
 package io.miniredis.stack.probabilistic;
 
-import io.miniredis.backport.ShortestDecimal;
 import io.miniredis.server.config.type.SettingType;
 import io.miniredis.server.settings.ConfigException;
 import io.miniredis.server.value.bytes.Slice;
@@ -21,7 +20,7 @@ public final class ProbabilityType extends SettingType<Double> {
 
   @Override
   public String print(Double value) {
-    return new BigDecimal(ShortestDecimal.of(value)).stripTrailingZeros().toPlainString();
+    return new BigDecimal(Double.toString(value)).stripTrailingZeros().toPlainString();
   }
 
   @Override

@@ -5,7 +5,6 @@ import static io.miniredis.stack.probabilistic.ProbabilisticCalls.require;
 import static io.miniredis.stack.probabilistic.ProbabilisticCalls.requireArity;
 import static io.miniredis.stack.probabilistic.ProbabilisticCalls.store;
 
-import io.miniredis.backport.Lists;
 import io.miniredis.protocol.SharedReplies;
 import io.miniredis.server.command.shared.StoredResult;
 import io.miniredis.server.engine.Call;
@@ -158,7 +157,7 @@ final class TDigestCommands {
     int inherited = 0;
     for (int i = FIRST_SOURCE; i < end; i++) {
       inputs.add(existing(call, i));
-      inherited = Math.max(inherited, Lists.last(inputs).compression());
+      inherited = Math.max(inherited, inputs.getLast().compression());
     }
     if (target != null && !options.overrides()) {
       inputs.add(0, target);

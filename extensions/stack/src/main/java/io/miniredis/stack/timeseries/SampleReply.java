@@ -1,6 +1,5 @@
 package io.miniredis.stack.timeseries;
 
-import io.miniredis.backport.ShortestDecimal;
 import io.miniredis.protocol.ReplyWriter;
 import io.miniredis.stack.timeseries.value.Sample;
 import io.miniredis.stack.timeseries.value.SampleCursor;
@@ -55,10 +54,10 @@ final class SampleReply {
   private static String format(double value) {
     double size = Math.abs(value);
     if (!Double.isFinite(size) || size == 0 || (size >= 1 && size < 1e7)) {
-      String text = ShortestDecimal.of(value);
+      String text = Double.toString(value);
       return text.endsWith(".0") ? text.substring(0, text.length() - 2) : text;
     }
-    BigDecimal decimal = new BigDecimal(ShortestDecimal.of(value)).stripTrailingZeros();
+    BigDecimal decimal = new BigDecimal(Double.toString(value)).stripTrailingZeros();
     if (size >= 1 && (size < EXACT_INTEGERS || decimal.scale() == 0)) {
       return decimal.toPlainString();
     }

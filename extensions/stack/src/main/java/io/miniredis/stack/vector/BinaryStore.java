@@ -1,6 +1,5 @@
 package io.miniredis.stack.vector;
 
-import io.miniredis.backport.MoreMath;
 import java.util.function.IntToDoubleFunction;
 
 /** Vectors with a bit for the sign of each component, and their Hamming distance scaled to 0..2. */
@@ -10,7 +9,7 @@ final class BinaryStore extends VectorStore {
   }
 
   static long[] signs(double[] vector) {
-    long[] bits = new long[MoreMath.ceilDiv(vector.length, Long.SIZE)];
+    long[] bits = new long[Math.ceilDiv(vector.length, Long.SIZE)];
     for (int i = 0; i < vector.length; i++) {
       bits[i / Long.SIZE] |= vector[i] > 0 ? 1L << i : 0;
     }
@@ -53,7 +52,7 @@ final class BinaryStore extends VectorStore {
 
   @Override
   long vectorBytes() {
-    return arrayBytes(MoreMath.ceilDiv(dimensions, Byte.SIZE));
+    return arrayBytes(Math.ceilDiv(dimensions, Byte.SIZE));
   }
 
   @Override

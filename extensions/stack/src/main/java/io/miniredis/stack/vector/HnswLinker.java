@@ -1,6 +1,5 @@
 package io.miniredis.stack.vector;
 
-import io.miniredis.backport.Lists;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -39,7 +38,7 @@ final class HnswLinker {
     int[] ids = new int[chosen.size()];
     Arrays.setAll(ids, i -> chosen.get(i).id());
     graph.linkNew(id, ids, layer);
-    for (Neighbor neighbor : Lists.reversed(chosen)) {
+    for (Neighbor neighbor : chosen.reversed()) {
       prune(neighbor.id(), layer);
     }
   }
@@ -121,7 +120,7 @@ final class HnswLinker {
         if (neighbors.size() <= 3L * m) {
           return;
         }
-        dropped = Lists.last(neighbors).id();
+        dropped = neighbors.getLast().id();
         graph.link(dropped, neighbors.get(neighbors.size() - 2).id(), layer);
       }
       graph.unlink(id, dropped, layer);

@@ -1,6 +1,5 @@
 package io.miniredis.stack.vector;
 
-import io.miniredis.backport.MoreMath;
 import io.miniredis.server.value.bytes.ByteArrayViews;
 import java.util.Arrays;
 import java.util.function.IntToDoubleFunction;
@@ -23,7 +22,7 @@ final class Int8Store extends VectorStore {
 
   Int8Store(int dimensions) {
     super(dimensions);
-    words = MoreMath.ceilDiv(dimensions, Integer.BYTES);
+    words = Math.ceilDiv(dimensions, Integer.BYTES);
   }
 
   static float range(double[] vector) {

@@ -1,6 +1,5 @@
 package io.miniredis.stack.vector;
 
-import io.miniredis.backport.MoreMath;
 import java.util.Arrays;
 import java.util.List;
 
@@ -11,7 +10,7 @@ final class NeighborHeap {
   private int size;
 
   NeighborHeap(int expectedSize) {
-    ids = new int[MoreMath.clamp(expectedSize, 1, 512)];
+    ids = new int[Math.clamp(expectedSize, 1, 512)];
     distances = new double[ids.length];
   }
 

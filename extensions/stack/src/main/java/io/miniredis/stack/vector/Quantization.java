@@ -1,6 +1,5 @@
 package io.miniredis.stack.vector;
 
-import io.miniredis.backport.MoreMath;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
@@ -28,7 +27,7 @@ public enum Quantization {
     return switch (this) {
       case F32 -> Float.BYTES * dimensions;
       case INT8 -> dimensions;
-      case BIN -> Long.BYTES * MoreMath.ceilDiv(dimensions, Long.SIZE);
+      case BIN -> Long.BYTES * Math.ceilDiv(dimensions, Long.SIZE);
     };
   }
 

@@ -1,6 +1,5 @@
 package io.miniredis.stack.vector;
 
-import io.miniredis.backport.Float16;
 import io.miniredis.server.value.bytes.ByteArrayViews;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -60,7 +59,7 @@ public enum VectorType {
     return switch (this) {
       case FLOAT32 -> Float.intBitsToFloat((int) ByteArrayViews.INT_LE.get(blob, at));
       case FLOAT64 -> (double) ByteArrayViews.DOUBLE_LE.get(blob, at);
-      case FLOAT16 -> Float16.toFloat((short) ByteArrayViews.SHORT_LE.get(blob, at));
+      case FLOAT16 -> Float.float16ToFloat((short) ByteArrayViews.SHORT_LE.get(blob, at));
       case BFLOAT16 -> Float.intBitsToFloat((short) ByteArrayViews.SHORT_LE.get(blob, at) << 16);
       case INT8 -> blob[at];
       case UINT8 -> blob[at] & 0xff;

@@ -1,6 +1,5 @@
 package io.miniredis.stack.vectorset;
 
-import io.miniredis.backport.MoreMath;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.CommandGroup;
@@ -136,6 +135,6 @@ final class VSim {
 
   private int maxExpansions(int k) {
     long effort = filterEf == 0 ? Math.max(ef, k * FILTER_EF_PER_RESULT) : filterEf;
-    return filter == null ? Integer.MAX_VALUE : MoreMath.clamp(effort, 1, Integer.MAX_VALUE);
+    return filter == null ? Integer.MAX_VALUE : Math.clamp(effort, 1, Integer.MAX_VALUE);
   }
 }

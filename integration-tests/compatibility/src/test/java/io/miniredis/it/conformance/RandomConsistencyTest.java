@@ -2,7 +2,6 @@ package io.miniredis.it.conformance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.miniredis.backport.Threads;
 import io.miniredis.server.EmbeddedReplicationGroup;
 import io.miniredis.server.MiniRedis;
 import io.miniredis.testkit.TestClient;
@@ -56,7 +55,7 @@ class RandomConsistencyTest {
     for (int i = 0; i < CLIENTS; i++) {
       Random own = new Random(random.nextLong());
       clients.add(new FutureTask<>(() -> write(group.leader().port(), own)));
-      Threads.startDaemon("writer", clients.get(i));
+      Thread.ofPlatform().daemon().name("writer").start(clients.get(i));
     }
     while (!clients.stream().allMatch(FutureTask::isDone)) {
       verify(group);

@@ -2,7 +2,6 @@ package io.miniredis.it.conformance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.miniredis.backport.Threads;
 import io.miniredis.server.MiniRedis;
 import io.miniredis.testkit.Await;
 import io.miniredis.testkit.TcpProxy;
@@ -152,7 +151,7 @@ class RandomReplicationTest {
       FutureTask<Boolean> client =
           new FutureTask<>(() -> write(pair, port, generators, own, running));
       clients.add(client);
-      Threads.startDaemon("writer", client);
+      Thread.ofPlatform().daemon().name("writer").start(client);
     }
     try (TestClient master = new TestClient(port)) {
       if (round % ROUNDS_PER_FULL_SYNC == 1) {

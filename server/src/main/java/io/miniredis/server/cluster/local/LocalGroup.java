@@ -2,7 +2,6 @@ package io.miniredis.server.cluster.local;
 
 import static java.util.Objects.requireNonNull;
 
-import io.miniredis.backport.Threads;
 import io.miniredis.server.cluster.spi.CommittedEntry;
 import io.miniredis.server.cluster.spi.GroupLog;
 import io.miniredis.server.cluster.spi.NodeAddress;
@@ -43,7 +42,7 @@ final class LocalGroup {
           IDLE_MILLIS,
           TimeUnit.MILLISECONDS,
           new LinkedBlockingQueue<>(),
-          Threads.daemons("mini-redis-cluster-log"));
+          Thread.ofPlatform().daemon().name("mini-redis-cluster-log").factory());
   private final List<Member> members = new ArrayList<>();
   private final LocalEntries entries = new LocalEntries();
   private SpillBuffer snapshot = new SpillBuffer();

@@ -1,6 +1,5 @@
 package io.miniredis.server.cluster.pubsub;
 
-import io.miniredis.backport.Lists;
 import io.miniredis.protocol.ReplyWriter;
 import io.miniredis.server.cluster.control.ControlLoop;
 import io.miniredis.server.cluster.control.Futures;
@@ -168,7 +167,7 @@ public final class ClusterPubSub {
       long size = 0;
       while (size < BATCH_BYTES && !messages.isEmpty()) {
         batch.add(messages.remove());
-        size += Lists.last(batch).length + MESSAGE_OVERHEAD;
+        size += batch.getLast().length + MESSAGE_OVERHEAD;
       }
       bytes.addAndGet(-size);
       if (!messages.isEmpty()) {

@@ -1,6 +1,5 @@
 package io.miniredis.server.command.array;
 
-import io.miniredis.backport.MoreMath;
 import io.miniredis.protocol.ReplyWriter;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.Command;
@@ -82,7 +81,7 @@ final class ArInfo implements Command {
     for (int i = 0; i < array.blocks(); i++) {
       int size = array.blockSize(i);
       if (size <= MAX_SPARSE_SLICE) {
-        sparseSize += MoreMath.clamp(powerOfTwo(size), MIN_SPARSE_SLICE, MAX_SPARSE_SLICE);
+        sparseSize += Math.clamp(powerOfTwo(size), MIN_SPARSE_SLICE, MAX_SPARSE_SLICE);
       } else {
         long room = powerOfTwo(array.blockSpan(i));
         dense++;

@@ -1,6 +1,5 @@
 package io.miniredis.server.command.server;
 
-import io.miniredis.backport.MoreMath;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.Command;
 import io.miniredis.server.engine.spec.CommandFlag;
@@ -44,6 +43,6 @@ final class Lolwut implements Command {
   }
 
   private static int size(Call call, int arg, int max) {
-    return (int) MoreMath.clamp(call.longArg(arg), 1, max);
+    return (int) Math.clamp(call.longArg(arg), 1, max);
   }
 }

@@ -1,6 +1,5 @@
 package io.miniredis.server.command.server;
 
-import io.miniredis.backport.Lists;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -85,7 +84,7 @@ sealed interface UsageNode {
         throw new IllegalArgumentException("no " + closing + " in: " + usage);
       }
       at++;
-      boolean again = Lists.last(alternatives).removeIf(DOTS::equals);
+      boolean again = alternatives.getLast().removeIf(DOTS::equals);
       Group group = new Group(closing.equals("]"), alternatives);
       return again ? new Repetition(group) : group;
     }

@@ -1,6 +1,5 @@
 package io.miniredis.server.command.sortedset;
 
-import io.miniredis.backport.MoreMath;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.value.bytes.Slice;
@@ -69,6 +68,6 @@ final class ZRangeBounds {
   /** The end of a range, exclusive. */
   static int end(long rank, int size) {
     long r = rank < 0 ? size + rank : rank;
-    return (int) MoreMath.clamp(r, -1, size - 1) + 1;
+    return (int) Math.clamp(r, -1, size - 1) + 1;
   }
 }

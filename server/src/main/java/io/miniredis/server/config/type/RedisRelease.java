@@ -1,6 +1,5 @@
 package io.miniredis.server.config.type;
 
-import io.miniredis.backport.Lists;
 import io.miniredis.server.settings.ConfigException;
 import java.util.Arrays;
 import java.util.List;
@@ -22,7 +21,7 @@ public final class RedisRelease {
    * @throws ConfigException if it is neither empty nor a known series with an optional patch level
    */
   public static String validate(String version) {
-    for (String known : Lists.reversed(SERIES)) {
+    for (String known : SERIES.reversed()) {
       if (known.startsWith(version + ".")) {
         return known;
       }

@@ -1,6 +1,5 @@
 package io.miniredis.server.config.type;
 
-import io.miniredis.backport.MoreMath;
 import io.miniredis.server.settings.ConfigException;
 import java.util.List;
 import java.util.Locale;
@@ -63,7 +62,7 @@ public final class SettingTypes {
   public static SettingType<Integer> clampedInteger(int min, int max) {
     return type(
         range(min, max),
-        text -> MoreMath.clamp(SettingNumbers.within(text, 0, Integer.MAX_VALUE), min, max));
+        text -> Math.clamp(SettingNumbers.within(text, 0, Integer.MAX_VALUE), min, max));
   }
 
   /** Any text. The rule may reject it by throwing, or normalize it. */

@@ -1,6 +1,5 @@
 package io.miniredis.server.engine.clock;
 
-import io.miniredis.backport.Threads;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -91,7 +90,7 @@ public final class BackgroundTasks implements Scheduler {
 
   /** Makes daemon threads for work that blocks on a socket or a queue, and needs its thread. */
   public ThreadFactory threads(String name) {
-    return own(Threads.daemons(name));
+    return own(Thread.ofPlatform().daemon().name(name).factory());
   }
 
   /** Wraps the thread factory of a pool, so that {@link #close} waits for its threads. */

@@ -1,6 +1,5 @@
 package io.miniredis.server.engine.clock;
 
-import io.miniredis.backport.MoreMath;
 import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -153,13 +152,13 @@ public final class MonotonicMillis {
    * reading {@code nanos}.
    */
   public long after(long nanos, long millis) {
-    return base.get() + MoreMath.ceilDiv(nanos, NANOS_PER_TICK) + millis;
+    return base.get() + Math.ceilDiv(nanos, NANOS_PER_TICK) + millis;
   }
 
   /** Returns the first tick at which the time of day has reached these epoch milliseconds. */
   public long atEpochMillis(long millis) {
     long micros = clock.micros(); // first, so that a pause between the readings makes it no earlier
-    long left = MoreMath.clamp(millis - Math.floorDiv(micros, 1000), 0, FARTHEST);
+    long left = Math.clamp(millis - Math.floorDiv(micros, 1000), 0, FARTHEST);
     return after(clock.nanos() - Math.floorMod(micros, 1000) * 1000L, left);
   }
 
@@ -170,6 +169,6 @@ public final class MonotonicMillis {
 
   /** Converts a tick to the scale of {@link Clock#nanos}, clamped to avoid overflow. */
   public long nanos(long tick) {
-    return MoreMath.clamp(tick - base.get(), -FARTHEST, FARTHEST) * NANOS_PER_TICK;
+    return Math.clamp(tick - base.get(), -FARTHEST, FARTHEST) * NANOS_PER_TICK;
   }
 }

@@ -1,6 +1,5 @@
 package io.miniredis.server.engine.clock;
 
-import io.miniredis.backport.Threads;
 import java.util.concurrent.Executor;
 
 /**
@@ -27,6 +26,6 @@ enum SystemScheduler implements Scheduler, Ticker {
 
   @Override
   public Executor background(String threadName) {
-    return job -> Threads.startDaemon(threadName, job);
+    return job -> Thread.ofPlatform().daemon().name(threadName).start(job);
   }
 }

@@ -1,6 +1,5 @@
 package io.miniredis.server.engine.clock;
 
-import io.miniredis.backport.Threads;
 import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -25,7 +24,7 @@ final class ThreadLoop implements Scheduler.OwnedLoop {
   }
 
   private Thread newThread(Runnable worker) {
-    Thread created = Threads.daemons(name).newThread(worker);
+    Thread created = Thread.ofPlatform().daemon().name(name).unstarted(worker);
     thread = created;
     return created;
   }

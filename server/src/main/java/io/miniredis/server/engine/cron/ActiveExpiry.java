@@ -1,6 +1,5 @@
 package io.miniredis.server.engine.cron;
 
-import io.miniredis.backport.MoreMath;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.engine.clock.Clock;
@@ -123,7 +122,7 @@ public final class ActiveExpiry {
   private long expirySliceNanos(long now) {
     int percent = 23 + 2 * config.integer(Settings.ACTIVE_EXPIRE_EFFORT); // as in Redis
     long pause = lags ? now - lastSliceEndNanos : 0;
-    return MoreMath.clamp(pause / (100 - percent) * percent, SLICE_NANOS, MAX_SLICE_NANOS);
+    return Math.clamp(pause / (100 - percent) * percent, SLICE_NANOS, MAX_SLICE_NANOS);
   }
 
   private boolean expireSome(int index, long now) {

@@ -1,6 +1,5 @@
 package io.miniredis.server.engine.keyspace;
 
-import io.miniredis.backport.MoreMath;
 import io.miniredis.server.value.HeapSize;
 import io.miniredis.server.value.Value;
 import io.miniredis.server.value.table.CopyOnWriteMark;
@@ -156,7 +155,7 @@ public final class KeptValue {
     update(() -> {
       long lost = arguments - growth - credit;
       arguments = 0;
-      credit = MoreMath.clamp(-lost, 0, MAX_CREDIT);
+      credit = Math.clamp(-lost, 0, MAX_CREDIT);
       dropped += Math.max(0, lost);
     });
   }

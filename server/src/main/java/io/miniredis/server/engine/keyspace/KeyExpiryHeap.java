@@ -3,7 +3,6 @@ package io.miniredis.server.engine.keyspace;
 import static io.miniredis.server.value.bytes.ByteArrayViews.INT_LE;
 import static io.miniredis.server.value.bytes.ByteArrayViews.LONG_LE;
 
-import io.miniredis.backport.MoreMath;
 import io.miniredis.server.value.table.Arena;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -54,8 +53,7 @@ final class KeyExpiryHeap {
   /** Makes room for one more key, so that {@link #add} cannot fail. */
   void ensureRoom() {
     if (size == capacity) {
-      resize(
-          size < SEGMENT ? MoreMath.clamp(size * 3L / 2, MIN_CAPACITY, SEGMENT) : size + SEGMENT);
+      resize(size < SEGMENT ? Math.clamp(size * 3L / 2, MIN_CAPACITY, SEGMENT) : size + SEGMENT);
     }
   }
 

@@ -3,8 +3,6 @@ package io.miniredis.server.engine.keyspace;
 import static io.miniredis.server.value.bytes.ByteArrayViews.INT_LE;
 import static io.miniredis.server.value.bytes.ByteArrayViews.LONG_LE;
 
-import io.miniredis.backport.MoreMath;
-import io.miniredis.backport.Threads;
 import io.miniredis.server.value.table.Arena;
 import io.miniredis.server.value.table.RecordTable;
 import java.util.concurrent.CompletableFuture;
@@ -38,7 +36,8 @@ public final class KeyTable {
    * Allocates large tables on a new thread. The common pool could be full of an application's tasks
    * that wait for this server.
    */
-  private static final Executor OWN_THREAD = task -> Threads.startDaemon("mini-redis-resize", task);
+  private static final Executor OWN_THREAD =
+      task -> Thread.ofPlatform().daemon().name("mini-redis-resize").start(task);
 
   private final KeyRecords records;
   private Slots main = new Slots(0);
@@ -285,7 +284,7 @@ public final class KeyTable {
     /** Allocates slots for the given number of keys. */
     Slots(int keys) {
       groups = groupsFor(keys);
-      segments = new byte[MoreMath.ceilDiv(groups, GROUPS_PER_SEGMENT)][];
+      segments = new byte[Math.ceilDiv(groups, GROUPS_PER_SEGMENT)][];
       for (int i = 0; i < segments.length; i++) {
         int left = groups - i * GROUPS_PER_SEGMENT;
         segments[i] = new byte[Math.min(left, GROUPS_PER_SEGMENT) * GROUP_BYTES];
@@ -297,7 +296,7 @@ public final class KeyTable {
     }
 
     static int groupsFor(int keys) {
-      int groups = Integer.highestOneBit(2 * Math.max(1, MoreMath.ceilDiv(keys, GROUP - 1)) - 1);
+      int groups = Integer.highestOneBit(2 * Math.max(1, Math.ceilDiv(keys, GROUP - 1)) - 1);
       if (groups > MAX_GROUPS) {
         throw new IllegalStateException("a table cannot hold " + keys + " keys");
       }

@@ -1,8 +1,6 @@
 package io.miniredis.server.engine.memory;
 
 import com.sun.management.HotSpotDiagnosticMXBean;
-import io.miniredis.backport.MoreMath;
-import io.miniredis.backport.Threads;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 import java.util.concurrent.CompletableFuture;
@@ -191,7 +189,7 @@ public final class HeapSizer {
    */
   private static int freePercent(long occupied, long size) {
     long free = Math.max(size - occupied, YOUNG_BYTES / 2);
-    return MoreMath.clamp(ALL * free / (occupied + free), 1, ALL * 2 / 3);
+    return Math.clamp(ALL * free / (occupied + free), 1, ALL * 2 / 3);
   }
 
   /**
@@ -256,7 +254,7 @@ public final class HeapSizer {
     public boolean collect() {
       if (!isUnsupported && !isCollecting.getAndSet(true)) {
         try {
-          Threads.startDaemon("mini-redis-collector", this::runCycle);
+          Thread.ofPlatform().daemon().name("mini-redis-collector").start(this::runCycle);
         } catch (OutOfMemoryError e) {
           isCollecting.set(false); // the next call tries again
         }

@@ -1,6 +1,5 @@
 package io.miniredis.server.engine.spec;
 
-import io.miniredis.backport.MoreMath;
 import io.miniredis.server.value.bytes.Slice;
 import java.util.Arrays;
 import java.util.List;
@@ -157,7 +156,7 @@ public final class KeyFinder {
       } else if (values != KeySpec.Option.COUNTED) {
         i += Math.max(0, values);
       } else if (args.arg(++i).isLong()) {
-        i += MoreMath.clamp(args.arg(i).asLong(), 0, args.argc() - i);
+        i += Math.clamp(args.arg(i).asLong(), 0, args.argc() - i);
       }
     }
   }

@@ -1,6 +1,5 @@
 package io.miniredis.server.engine.stats;
 
-import io.miniredis.backport.MoreMath;
 import io.miniredis.server.engine.clock.Clock;
 
 /**
@@ -52,6 +51,6 @@ public final class CpuTimeEstimator {
     long passed = clock.nanos() - nanos;
     long idle = passed - (clock.threadCpuNanos() - cpuNanos);
     long before = passed - duration; // idle time before the command is not the command's
-    return duration - MoreMath.clamp(idle - before, 0, duration);
+    return duration - Math.clamp(idle - before, 0, duration);
   }
 }

@@ -1,6 +1,5 @@
 package io.miniredis.server.persistence.aof;
 
-import io.miniredis.backport.Lists;
 import io.miniredis.server.persistence.disk.DataException;
 import io.miniredis.server.persistence.disk.DataFiles;
 import io.miniredis.server.persistence.rdb.RdbHeader;
@@ -82,7 +81,7 @@ public final class AofFileCheck {
       AofManifest read = AofManifest.parse(Files.readString(manifest));
       List<Named> files = new ArrayList<>();
       boolean isLast = true;
-      for (AofManifest.Entry entry : Lists.reversed(read.changes())) {
+      for (AofManifest.Entry entry : read.changes().reversed()) {
         Path file = manifest.resolveSibling(entry.name());
         files.add(0, new Named(file, false, entry.isMarked(), isLast));
         isLast &= Files.size(file) == 0;

@@ -1,6 +1,5 @@
 package io.miniredis.server.persistence.aof;
 
-import io.miniredis.backport.Lists;
 import io.miniredis.server.config.type.ArgumentSplitter;
 import io.miniredis.server.persistence.rdb.Crc64;
 import java.nio.charset.StandardCharsets;
@@ -61,7 +60,7 @@ record AofManifest(@Nullable Entry base, List<Entry> changes, List<Entry> old) {
 
   /** The number of the last incremental file, or 0. */
   long lastChanges() {
-    return changes.isEmpty() ? 0 : Lists.last(changes).number;
+    return changes.isEmpty() ? 0 : changes.getLast().number;
   }
 
   /** The base and the incremental files, in the order of loading. */
@@ -99,7 +98,7 @@ record AofManifest(@Nullable Entry base, List<Entry> changes, List<Entry> old) {
 
   /** Returns a manifest whose last incremental file will get an end mark. */
   AofManifest withLastMarked() {
-    Entry last = Lists.last(changes);
+    Entry last = changes.getLast();
     return new AofManifest(base, changes.subList(0, changes.size() - 1), old)
         .withChanges(new Entry(last.name, last.number, true));
   }
@@ -173,7 +172,7 @@ record AofManifest(@Nullable Entry base, List<Entry> changes, List<Entry> old) {
           base = entry;
         }
         case "i" -> {
-          if (!changes.isEmpty() && Lists.last(changes).number >= entry.number) {
+          if (!changes.isEmpty() && changes.getLast().number >= entry.number) {
             throw new ManifestException(number, "Found a non-monotonic sequence number");
           }
           changes.add(entry);

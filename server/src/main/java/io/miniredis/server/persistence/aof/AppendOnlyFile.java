@@ -1,6 +1,5 @@
 package io.miniredis.server.persistence.aof;
 
-import io.miniredis.backport.Lists;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.config.type.AppendFsync;
 import io.miniredis.server.engine.Engine;
@@ -183,7 +182,7 @@ public final class AppendOnlyFile {
 
   /** Continues the last incremental file, as Redis does: its tools repair only the last one. */
   private Disk.Appender openLast() throws IOException {
-    AofManifest.Entry last = Lists.last(manifest.changes());
+    AofManifest.Entry last = manifest.changes().getLast();
     for (AofManifest.Entry entry : tail.unmarked()) {
       if (!entry.equals(last)) {
         files.markEnd(entry);

@@ -1,6 +1,5 @@
 package io.miniredis.server.persistence.aof;
 
-import io.miniredis.backport.Lists;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.engine.Engine;
 import io.miniredis.server.persistence.disk.Disk;
@@ -72,7 +71,7 @@ public final class BackupFiles {
   public void delete() throws IOException {
     stop();
     writer = null;
-    for (Path file : Lists.reversed(paths())) {
+    for (Path file : paths().reversed()) {
       disk.delete(file);
     }
     files.deleteTemporary();

@@ -1,6 +1,5 @@
 package io.miniredis.server.persistence.rdb;
 
-import io.miniredis.backport.ShortestDecimal;
 import io.miniredis.server.value.array.ArrayCursor;
 import io.miniredis.server.value.array.ArrayValue;
 import io.miniredis.server.value.bytes.Slice;
@@ -80,7 +79,7 @@ final class ArrayCodec {
 
   /** The text that Redis had replaced by a double: the fewest digits, with a point. */
   private static String decimal(double number) {
-    String digits = new BigDecimal(ShortestDecimal.of(Math.abs(number))).toPlainString();
+    String digits = new BigDecimal(Double.toString(Math.abs(number))).toPlainString();
     boolean isNegative = Double.doubleToRawLongBits(number) < 0;
     return (isNegative ? "-" : "") + digits + (digits.indexOf('.') < 0 ? ".0" : "");
   }

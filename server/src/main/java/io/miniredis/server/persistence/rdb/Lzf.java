@@ -4,7 +4,6 @@ import static io.miniredis.server.value.bytes.ByteArrayViews.INT_LE;
 import static io.miniredis.server.value.bytes.ByteArrayViews.LONG_LE;
 import static io.miniredis.server.value.bytes.ByteArrayViews.wildCopy;
 
-import io.miniredis.backport.MoreMath;
 import java.util.Arrays;
 
 /**
@@ -147,7 +146,7 @@ public final class Lzf {
    */
   public int compress(byte[] in, int offset, int length, byte[] out, int outOffset, int outEnd) {
     // Depends on the block alone, so that equal blocks have equal results.
-    int slots = MoreMath.clamp(Integer.highestOneBit(length), MIN_SLOTS, MAX_SLOTS);
+    int slots = Math.clamp(Integer.highestOneBit(length), MIN_SLOTS, MAX_SLOTS);
     if (places.length < slots) {
       places = new int[slots];
     }

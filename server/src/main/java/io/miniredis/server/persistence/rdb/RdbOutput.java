@@ -5,7 +5,6 @@ import static io.miniredis.server.value.bytes.ByteArrayViews.INT_LE;
 import static io.miniredis.server.value.bytes.ByteArrayViews.LONG_BE;
 import static io.miniredis.server.value.bytes.ByteArrayViews.LONG_LE;
 
-import io.miniredis.backport.MoreMath;
 import io.miniredis.protocol.Numbers;
 import io.miniredis.server.value.bytes.ByteSource;
 import io.miniredis.server.value.bytes.Slice;
@@ -91,7 +90,7 @@ public final class RdbOutput {
 
   /** Lowers the limit of the buffer for compressed bytes, though not below one block. */
   public void limitBuffer(long bytes) {
-    maxBuffer = MoreMath.clamp(bytes, LongStringEncoder.COMPRESSED_BLOCK, MAX_BUFFER);
+    maxBuffer = Math.clamp(bytes, LongStringEncoder.COMPRESSED_BLOCK, MAX_BUFFER);
   }
 
   /** The part of {@link #size} that is borrowed. */

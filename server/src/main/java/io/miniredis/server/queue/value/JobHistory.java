@@ -1,6 +1,5 @@
 package io.miniredis.server.queue.value;
 
-import io.miniredis.backport.MoreMath;
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.table.PackedRecord;
 import io.miniredis.server.value.table.TableSnapshotIterator;
@@ -124,7 +123,7 @@ public final class JobHistory {
   }
 
   private static long keptResultBytes(long limit) {
-    return MoreMath.clamp(limit / 16, MIN_RESULT_BYTES, MAX_KEPT_RESULT_BYTES);
+    return Math.clamp(limit / 16, MIN_RESULT_BYTES, MAX_KEPT_RESULT_BYTES);
   }
 
   /**

@@ -1,6 +1,5 @@
 package io.miniredis.server.queue.value;
 
-import io.miniredis.backport.MoreMath;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -47,7 +46,7 @@ final class LetterIndex {
     Set<DeadLetter> ofOrigin =
         byOrigin.computeIfAbsent(origin.queue(), absent -> new TreeSet<>(BY_DEATH));
     if (change > 0) {
-      long diedAt = MoreMath.clamp(letter.putAt() + origin.died(), 0, QueueJob.LATEST);
+      long diedAt = Math.clamp(letter.putAt() + origin.died(), 0, QueueJob.LATEST);
       DeadLetter entry = new DeadLetter(letter, diedAt, ++serial);
       byJob.put(letter, entry);
       all.add(entry);

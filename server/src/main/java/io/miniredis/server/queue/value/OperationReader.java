@@ -1,6 +1,5 @@
 package io.miniredis.server.queue.value;
 
-import io.miniredis.backport.MoreMath;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.value.bytes.Slice;
@@ -179,7 +178,7 @@ public final class OperationReader {
     if ((number < min || number > max) && !call().isReplayed()) {
       throw invalid("must be from " + min + " to " + max);
     }
-    return MoreMath.clamp(number, min, max);
+    return Math.clamp(number, min, max);
   }
 
   /** Reads the next argument as a time in milliseconds since the epoch; 0 stands for none. */

@@ -1,6 +1,5 @@
 package io.miniredis.server.queue.value;
 
-import io.miniredis.backport.MoreMath;
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.module.ModuleOutput;
 import java.nio.charset.StandardCharsets;
@@ -109,7 +108,7 @@ final class QueueEncoder implements QueueVisitor {
    * can lead beyond it.
    */
   private void time(long millis) {
-    number(MoreMath.clamp(millis, 0, QueueJob.LATEST));
+    number(Math.clamp(millis, 0, QueueJob.LATEST));
   }
 
   private void string(Slice text) {

@@ -2,7 +2,6 @@ package io.miniredis.server.queue.value;
 
 import static io.miniredis.server.value.bytes.ByteArrayViews.LONG_LE;
 
-import io.miniredis.backport.MoreMath;
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.table.PackedRecord;
 import io.miniredis.server.value.table.Recycler;
@@ -178,7 +177,7 @@ public class QueueJob extends QueueNode {
 
   /** Adds {@code change} to the delivery count, clamped between 0 and {@code Integer.MAX_VALUE}. */
   final void countDeliveries(int change) {
-    deliveries = MoreMath.clamp((long) deliveries + change, 0, Integer.MAX_VALUE);
+    deliveries = Math.clamp((long) deliveries + change, 0, Integer.MAX_VALUE);
   }
 
   /**
@@ -263,7 +262,7 @@ public class QueueJob extends QueueNode {
     JobStep last = flow().last();
     long after =
         deferred != null ? deferred.timeout().deadline() : last == null ? 0 : last.deadline;
-    return after == JobStep.NEVER ? after : MoreMath.clamp(putAt() + after, 0, LATEST);
+    return after == JobStep.NEVER ? after : Math.clamp(putAt() + after, 0, LATEST);
   }
 
   public final JobIsolation isolation() {

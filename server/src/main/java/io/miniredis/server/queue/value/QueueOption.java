@@ -1,6 +1,5 @@
 package io.miniredis.server.queue.value;
 
-import io.miniredis.backport.ShortestDecimal;
 import io.miniredis.server.engine.spec.FeatureVersion;
 import io.miniredis.server.value.bytes.Slice;
 import java.util.List;
@@ -146,7 +145,7 @@ public enum QueueOption {
   String text(long value) {
     return switch (kind) {
       case ORDER, SKIP_OR_HOLD -> kind.words.get((int) value);
-      case FACTOR -> ShortestDecimal.of(Double.longBitsToDouble(value));
+      case FACTOR -> Double.toString(Double.longBitsToDouble(value));
       default -> Long.toString(value);
     };
   }

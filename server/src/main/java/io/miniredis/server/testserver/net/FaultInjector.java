@@ -1,8 +1,8 @@
 package io.miniredis.server.testserver.net;
 
-import io.miniredis.backport.Timeouts;
 import io.miniredis.server.engine.Engine;
 import io.miniredis.server.engine.client.Session;
+import io.miniredis.server.engine.clock.Timeouts;
 import io.miniredis.server.faults.Fault;
 import io.miniredis.server.faults.Faults;
 import io.miniredis.server.net.ConnectionInterceptor;

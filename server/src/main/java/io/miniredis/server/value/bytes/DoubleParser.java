@@ -1,6 +1,5 @@
 package io.miniredis.server.value.bytes;
 
-import io.miniredis.backport.MoreMath;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 
@@ -158,8 +157,7 @@ public final class DoubleParser {
         return Double.NaN;
       }
       int shift = Long.numberOfLeadingZeros(mantissa);
-      long low =
-          MoreMath.unsignedMultiplyHigh(mantissa << shift, SIGNIFICANDS[MAX + exponent]) >>> 2;
+      long low = Math.unsignedMultiplyHigh(mantissa << shift, SIGNIFICANDS[MAX + exponent]) >>> 2;
       // The exact product lies between these. Dropped digits add less than 2^62 / FULL_MANTISSA.
       long high = low + (truncated ? 18 : 2);
       return (double) low == (double) high

@@ -1,7 +1,6 @@
 package io.miniredis.server.value.bytes;
 
 import com.sun.management.HotSpotDiagnosticMXBean;
-import io.miniredis.backport.MoreMath;
 import java.lang.management.ManagementFactory;
 import java.util.function.UnaryOperator;
 
@@ -52,7 +51,7 @@ public record HeapLayout(long region, long maxShared, long granule) {
       return of(heap, name -> option(jvm, name));
     } catch (RuntimeException | LinkageError | OutOfMemoryError e) {
       // Another JVM than HotSpot, or a runtime without jdk.management. G1 is the usual collector.
-      return g1(MoreMath.clamp(Long.highestOneBit(heap / USUAL_REGIONS * 2 - 1), MIB, 32 * MIB));
+      return g1(Math.clamp(Long.highestOneBit(heap / USUAL_REGIONS * 2 - 1), MIB, 32 * MIB));
     }
   }
 
@@ -70,11 +69,11 @@ public record HeapLayout(long region, long maxShared, long granule) {
       return g1(Long.parseLong(options.apply("G1HeapRegionSize")));
     }
     if (options.apply("UseShenandoahGC").equals("true")) {
-      long region = MoreMath.clamp(Long.highestOneBit(heap / USUAL_REGIONS), 256 * KIB, 32 * MIB);
+      long region = Math.clamp(Long.highestOneBit(heap / USUAL_REGIONS), 256 * KIB, 32 * MIB);
       return new HeapLayout(region, region, region);
     }
     if (options.apply("UseZGC").equals("true")) {
-      long mediumPage = MoreMath.clamp(Long.highestOneBit(heap / 32), 2 * MIB, 32 * MIB);
+      long mediumPage = Math.clamp(Long.highestOneBit(heap / 32), 2 * MIB, 32 * MIB);
       return new HeapLayout(mediumPage, mediumPage / 8, 2 * MIB);
     }
     return new HeapLayout(0, 0, Long.BYTES);

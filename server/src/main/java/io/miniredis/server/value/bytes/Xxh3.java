@@ -3,7 +3,6 @@ package io.miniredis.server.value.bytes;
 import static io.miniredis.server.value.bytes.ByteArrayViews.INT_LE;
 import static io.miniredis.server.value.bytes.ByteArrayViews.LONG_LE;
 
-import io.miniredis.backport.MoreMath;
 import java.util.HexFormat;
 
 /**
@@ -83,7 +82,7 @@ public final class Xxh3 {
   }
 
   private static long fold(long x, long y) {
-    return x * y ^ MoreMath.unsignedMultiplyHigh(x, y);
+    return x * y ^ Math.unsignedMultiplyHigh(x, y);
   }
 
   private static long avalanche(long hash) {

@@ -1,6 +1,5 @@
 package io.miniredis.server.value.regex;
 
-import io.miniredis.backport.Lists;
 import io.miniredis.server.value.bytes.Slice;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -116,7 +115,7 @@ public final class RegexPattern {
       return new State(null, at.place(), next);
     } else if (node instanceof RegexNode.Sequence all) {
       State first = next;
-      for (RegexNode part : Lists.reversed(all.parts())) {
+      for (RegexNode part : all.parts().reversed()) {
         first = compile(part, first);
       }
       return first;

@@ -3,7 +3,6 @@ package io.miniredis.server.value.table;
 import static io.miniredis.server.value.bytes.ByteArrayViews.INT_LE;
 import static io.miniredis.server.value.bytes.ByteArrayViews.SHORT_LE;
 
-import io.miniredis.backport.MoreMath;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -178,7 +177,7 @@ public final class Arena {
     chunks[index] =
         wanted > REGION_BYTES
             ? newRegion()
-            : new byte[MoreMath.clamp(wanted, longChunkBytes, MAX_SHARED_CHUNK) - ARRAY_HEADER];
+            : new byte[Math.clamp(wanted, longChunkBytes, MAX_SHARED_CHUNK) - ARRAY_HEADER];
     capacity += chunks[index].length;
     open = index;
     top = 0;

@@ -2,7 +2,6 @@ package io.miniredis.server.engine.clock;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.miniredis.backport.Threads;
 import io.miniredis.server.testing.TestLogs;
 import io.miniredis.testkit.Await;
 import java.util.List;
@@ -38,7 +37,7 @@ class BackgroundTasksTest {
           mayEnd.join();
           tasks.background().execute(() -> events.add("job"));
         });
-    Thread closer = Threads.startDaemon("closer", () -> tasks.close(FOREVER));
+    Thread closer = Thread.ofPlatform().daemon().name("closer").start(() -> tasks.close(FOREVER));
     Await.until("it waits", () -> closer.getState() == Thread.State.TIMED_WAITING);
 
     mayEnd.complete(true);

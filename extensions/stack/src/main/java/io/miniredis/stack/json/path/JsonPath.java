@@ -1,6 +1,5 @@
 package io.miniredis.stack.json.path;
 
-import io.miniredis.backport.Lists;
 import io.miniredis.server.value.HeapMeter;
 import io.miniredis.stack.json.value.JsonException;
 import io.miniredis.stack.json.value.JsonNode;
@@ -103,7 +102,7 @@ public final class JsonPath {
 
   /** The name in the last step; null for an index. The path must be singular, and not the root. */
   public @Nullable JsonNode lastName() {
-    return Lists.last(query().selectors()) instanceof PathSelector.Names last
+    return query().selectors().getLast() instanceof PathSelector.Names last
         ? last.names().get(0)
         : null;
   }

@@ -1,6 +1,5 @@
 package io.miniredis.stack.json.path;
 
-import io.miniredis.backport.Lists;
 import io.miniredis.stack.json.value.JsonKind;
 import io.miniredis.stack.json.value.JsonNode;
 import io.miniredis.stack.json.value.JsonNodes;
@@ -23,7 +22,7 @@ final class PathFunctions {
       default ->
           switch (args.size()) {
             case 1 -> unary(name, args.get(0), evaluation);
-            case 2 -> binary(name, args.get(0), Lists.last(args), evaluation);
+            case 2 -> binary(name, args.get(0), args.getLast(), evaluation);
             default -> NodeList.NOTHING;
           };
     };

@@ -1,6 +1,5 @@
 package io.miniredis.stack.json.path;
 
-import io.miniredis.backport.MoreMath;
 import io.miniredis.stack.json.value.JsonKind;
 import io.miniredis.stack.json.value.JsonNode;
 import java.util.List;
@@ -68,8 +67,8 @@ sealed interface PathSelector {
     @Override
     public void select(JsonMatch from, PathEvaluation evaluation, Consumer<JsonMatch> found) {
       int size = from.node().kind() == JsonKind.ARRAY ? from.node().size() : 0;
-      int first = MoreMath.clamp(start < 0 ? size + start : start, 0, size);
-      int after = MoreMath.clamp(end < 0 ? size + end : end, 0, size);
+      int first = Math.clamp(start < 0 ? size + start : start, 0, size);
+      int after = Math.clamp(end < 0 ? size + end : end, 0, size);
       if ((after - first) / step > size / SCANNED_PER_LOOKUP) {
         forEachChild(
             from,

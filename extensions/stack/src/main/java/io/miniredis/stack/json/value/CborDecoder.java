@@ -1,6 +1,5 @@
 package io.miniredis.stack.json.value;
 
-import io.miniredis.backport.Float16;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -94,7 +93,7 @@ final class CborDecoder {
       case 20 -> JsonNodes.FALSE;
       case 21 -> JsonNodes.TRUE;
       case 22 -> JsonNodes.NULL;
-      case 25 -> JsonNodes.of(Float16.toFloat(in.getShort()));
+      case 25 -> JsonNodes.of(Float.float16ToFloat(in.getShort()));
       case 26 -> JsonNodes.of(in.getFloat());
       case 27 -> JsonNodes.of(in.getDouble());
       default -> throw malformed();
@@ -141,7 +140,7 @@ final class CborDecoder {
       case 77 -> JsonNodes.of(numbers.getShort());
       case 78 -> JsonNodes.of(numbers.getInt());
       case 79 -> JsonNodes.of(numbers.getLong());
-      case 84 -> FloatPrecision.FP16.number(Float16.toFloat(numbers.getShort()));
+      case 84 -> FloatPrecision.FP16.number(Float.float16ToFloat(numbers.getShort()));
       case 85 -> FloatPrecision.FP32.number(numbers.getFloat());
       case 86 -> JsonNodes.of(numbers.getDouble());
       case BFLOAT16_TAG ->

@@ -1,7 +1,5 @@
 package io.miniredis.stack.json.value;
 
-import io.miniredis.backport.Float16;
-import io.miniredis.backport.ShortestDecimal;
 import io.miniredis.server.value.HeapMeter;
 import java.math.BigDecimal;
 import java.math.MathContext;
@@ -49,7 +47,7 @@ public enum FloatPrecision {
       return JsonNodes.of(rounded);
     }
     if (this == FP32) {
-      return JsonNodes.of(Double.parseDouble(ShortestDecimal.of((float) rounded)));
+      return JsonNodes.of(Double.parseDouble(Float.toString((float) rounded)));
     }
     BigDecimal exact = new BigDecimal(rounded);
     for (int digits = 1; ; digits++) {
@@ -65,7 +63,7 @@ public enum FloatPrecision {
     int bits = Float.floatToIntBits(single);
     return switch (this) {
       case BF16 -> Float.intBitsToFloat((bits + 0x7fff + ((bits >> 16) & 1)) & 0xffff0000);
-      case FP16 -> Float16.toFloat(Float16.fromFloat(single));
+      case FP16 -> Float.float16ToFloat(Float.floatToFloat16(single));
       case FP32 -> single;
       case FP64 -> value;
     };

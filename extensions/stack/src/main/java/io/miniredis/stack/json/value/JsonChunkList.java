@@ -1,6 +1,5 @@
 package io.miniredis.stack.json.value;
 
-import io.miniredis.backport.Lists;
 import io.miniredis.server.value.HeapSize;
 import io.miniredis.server.value.bytes.ByteSink;
 import io.miniredis.server.value.bytes.Slice;
@@ -212,7 +211,7 @@ final class JsonChunkList implements Iterable<JsonNode> {
       }
       ends[chunks.size()] = size;
       chunks.add(pending.size() == 1 ? pending.get(0).detached() : packPending());
-      chunkBytes += Lists.last(chunks).heapBytes();
+      chunkBytes += chunks.getLast().heapBytes();
       pending.clear();
       pendingLength = 0;
     }

@@ -1,6 +1,5 @@
 package io.miniredis.stack.json.value;
 
-import io.miniredis.backport.ShortestDecimal;
 import java.math.BigDecimal;
 
 /** Spells and compares numbers as Redis's JSON commands do. */
@@ -15,7 +14,7 @@ public final class JsonNumbers {
     if (Math.abs(value) == Double.MIN_VALUE) {
       return value < 0 ? "-5e-324" : "5e-324"; // Java prints at least two digits
     }
-    String text = ShortestDecimal.of(value);
+    String text = Double.toString(value);
     int e = text.indexOf('E');
     if (e < 0) {
       return text;

@@ -1,6 +1,5 @@
 package io.miniredis.stack.json.value;
 
-import io.miniredis.backport.MoreMath;
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.module.ModuleInput;
 import java.io.IOException;
@@ -50,7 +49,7 @@ public final class JsonRdbReader {
   }
 
   private static JsonNode tree(ModuleInput in, int depth) throws IOException {
-    return switch (MoreMath.clamp(in.readUnsigned(), 0, MEMBER)) {
+    return switch (Math.clamp(in.readUnsigned(), 0, MEMBER)) {
       case NULL -> JsonNodes.NULL;
       case STRING -> JsonStrings.quoteChecked(in.readString());
       case DOUBLE -> JsonNodes.of(in.readDouble());

@@ -1,6 +1,5 @@
 package io.miniredis.stack.json.value;
 
-import io.miniredis.backport.Lists;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Iterator;
@@ -47,7 +46,7 @@ public final class JsonUpdates {
       return rebuild(container, changes);
     }
     JsonNode result = container;
-    for (Change change : Lists.reversed(changes)) {
+    for (Change change : changes.reversed()) {
       result = apply(result, change);
     }
     return result;
@@ -89,15 +88,15 @@ public final class JsonUpdates {
   private static JsonNode rebuildObject(JsonNode object, List<Change> changes) {
     List<JsonNode> names = JsonNodes.toList(object.names());
     List<JsonNode> values = JsonNodes.toList(object.values());
-    for (Change change : Lists.reversed(changes)) {
+    for (Change change : changes.reversed()) {
       JsonNode value = change.value();
       if (value != null) {
         values.set(change.position(), value);
       } else {
-        names.set(change.position(), Lists.last(names));
-        values.set(change.position(), Lists.last(values));
-        Lists.removeLast(names);
-        Lists.removeLast(values);
+        names.set(change.position(), names.getLast());
+        values.set(change.position(), values.getLast());
+        names.removeLast();
+        values.removeLast();
       }
     }
     return JsonNodes.object(names, values);

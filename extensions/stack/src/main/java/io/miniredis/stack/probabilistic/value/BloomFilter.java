@@ -1,6 +1,5 @@
 package io.miniredis.stack.probabilistic.value;
 
-import io.miniredis.backport.Lists;
 import io.miniredis.server.value.ValueType;
 import io.miniredis.server.value.bytes.MurmurHash;
 import io.miniredis.server.value.bytes.Slice;
@@ -71,7 +70,7 @@ public final class BloomFilter extends MembershipFilter {
     if (contains(hash, step)) {
       return Insertion.PRESENT;
     }
-    BloomLayer last = Lists.last(layers);
+    BloomLayer last = layers.getLast();
     if (items(layers.size() - 1) >= last.capacity()) {
       if (expansion() == 0) {
         return Insertion.FULL;
@@ -82,7 +81,7 @@ public final class BloomFilter extends MembershipFilter {
         return Insertion.NO_MEMORY;
       }
     }
-    Lists.last(layers).add(Lists.last(tables), hash, step);
+    layers.getLast().add(tables.getLast(), hash, step);
     itemsByLayer[layers.size() - 1]++;
     return Insertion.ADDED;
   }

@@ -1,6 +1,5 @@
 package io.miniredis.stack.probabilistic.value;
 
-import io.miniredis.backport.MoreMath;
 import java.util.function.IntPredicate;
 
 /**
@@ -54,7 +53,8 @@ public final class CentroidDistribution {
     if (!Double.isFinite(value)) {
       value = means[i - 1] * (ahead / span) + means[i] * (passed / span);
     }
-    return MoreMath.clamp(value, means[i - 1], means[i]);
+    // Math.clamp would throw for the neighbors 0.0 and -0.0, which are equal as means.
+    return Math.min(means[i], Math.max(value, means[i - 1]));
   }
 
   /** The fraction of the observations below a value, with half of those equal to it. */

@@ -1,6 +1,5 @@
 package io.miniredis.stack.probabilistic.value;
 
-import io.miniredis.backport.Lists;
 import io.miniredis.server.value.ValueType;
 import io.miniredis.server.value.bytes.MurmurHash;
 import io.miniredis.server.value.bytes.Slice;
@@ -83,7 +82,7 @@ public final class CuckooFilter extends MembershipFilter {
   public Insertion add(Slice item, LongPredicate mayAllocate) {
     long hash = MurmurHash.hash(item, 0);
     byte fingerprint = fingerprint(hash);
-    while (!replaceNewest(hash, FREE, fingerprint) && !displace(Lists.last(tables), hash)) {
+    while (!replaceNewest(hash, FREE, fingerprint) && !displace(tables.getLast(), hash)) {
       if (!grow(mayAllocate)) {
         return parameters.expansion() == 0 ? Insertion.FULL : Insertion.NO_MEMORY;
       }

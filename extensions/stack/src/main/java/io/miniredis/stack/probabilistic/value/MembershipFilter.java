@@ -1,6 +1,5 @@
 package io.miniredis.stack.probabilistic.value;
 
-import io.miniredis.backport.Lists;
 import io.miniredis.server.value.HeapSize;
 import io.miniredis.server.value.bytes.Slice;
 import java.util.ArrayList;
@@ -66,7 +65,7 @@ public abstract class MembershipFilter extends ProbabilisticValue {
   }
 
   final void removeLastTable() {
-    int length = Lists.removeLast(tables).length;
+    int length = tables.removeLast().length;
     tableBytes -= length;
     heapBytes -= HeapSize.ofContent(length);
   }

@@ -1,6 +1,5 @@
 package io.miniredis.stack.probabilistic.value;
 
-import io.miniredis.backport.MoreMath;
 import io.miniredis.server.value.ValueType;
 import io.miniredis.server.value.module.ModuleInput;
 import io.miniredis.server.value.module.ModuleOutput;
@@ -51,7 +50,7 @@ public final class TDigest extends ProbabilisticValue {
   /** Adds finite observations. The weight must not exceed {@link #MAX_WEIGHT} with them. */
   public void add(double... values) {
     for (int from = 0; from < values.length; ) {
-      int to = from + MoreMath.clamp(capacity() - 1L - centroids.size(), 1, values.length - from);
+      int to = from + Math.clamp(capacity() - 1L - centroids.size(), 1, values.length - from);
       insert(Centroids.of(values, from, to));
       from = to;
     }
@@ -87,7 +86,7 @@ public final class TDigest extends ProbabilisticValue {
 
   /** A great compression has many centroids, which are so small that a few unmerged do no harm. */
   private int observationsPerRound() {
-    return MoreMath.ceilDiv(compression, COMPRESSION_PER_OBSERVATION);
+    return Math.ceilDiv(compression, COMPRESSION_PER_OBSERVATION);
   }
 
   private void countCompression() {

@@ -1,6 +1,5 @@
 package io.miniredis.stack.timeseries.value;
 
-import io.miniredis.backport.MoreMath;
 import io.miniredis.server.value.module.ModuleInput;
 import io.miniredis.server.value.module.ModuleOutput;
 import java.io.IOException;
@@ -55,8 +54,7 @@ final class ChunkCodec {
   private static void writeCompressed(DecodedChunk samples, ModuleOutput out) {
     long firstTimestamp = samples.size() == 0 ? 0 : samples.timestamps[0];
     long firstValue = samples.size() == 0 ? 0 : Double.doubleToLongBits(samples.values[0]);
-    long[] words =
-        new long[1 + MoreMath.ceilDiv(samples.size() * GorillaCodec.MAX_BITS, Long.SIZE)];
+    long[] words = new long[1 + Math.ceilDiv(samples.size() * GorillaCodec.MAX_BITS, Long.SIZE)];
     GorillaCodec writer =
         new GorillaCodec(words, firstTimestamp, firstValue, /* compresses= */ true);
     for (int i = 1; i < samples.size(); i++) {

@@ -1,6 +1,5 @@
 package io.miniredis.stack.timeseries.value;
 
-import io.miniredis.backport.MoreMath;
 import io.miniredis.server.value.HeapSize;
 import org.jspecify.annotations.Nullable;
 
@@ -66,7 +65,7 @@ public final class SampleChunk {
 
   /** The bytes that the samples take. */
   public int dataBytes() {
-    return MoreMath.ceilDiv((int) writer.position, Byte.SIZE) + SAMPLE_BYTES;
+    return Math.ceilDiv((int) writer.position, Byte.SIZE) + SAMPLE_BYTES;
   }
 
   long heapBytes() {

@@ -1,6 +1,5 @@
 package io.miniredis.stack.timeseries.value;
 
-import io.miniredis.backport.Lists;
 import io.miniredis.server.value.table.CopyOnWriteMark;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,7 +27,7 @@ final class SampleStore {
 
   private void copyLastChunk() {
     if (!chunks.isEmpty()) {
-      replace(chunks.size() - 1, chunks.size(), List.of(Lists.last(chunks).copy()));
+      replace(chunks.size() - 1, chunks.size(), List.of(chunks.getLast().copy()));
     }
   }
 
@@ -37,7 +36,7 @@ final class SampleStore {
   }
 
   @Nullable Sample last() {
-    return chunks.isEmpty() ? null : Lists.last(chunks).last();
+    return chunks.isEmpty() ? null : chunks.getLast().last();
   }
 
   /**
@@ -71,13 +70,12 @@ final class SampleStore {
   void put(Sample sample, SeriesOptions options) {
     Sample last = last();
     long time = sample.timestamp();
-    if (last == null
-        || (time > last.timestamp() && Lists.last(chunks).isFull(options.chunkSize()))) {
+    if (last == null || (time > last.timestamp() && chunks.getLast().isFull(options.chunkSize()))) {
       copyLastChunk(); // frees its spare capacity
       add(new SampleChunk(time, sample.value(), options.isCompressed()));
       dropOutdated(time, options.retention());
     } else if (time >= last.timestamp()) {
-      SampleChunk chunk = Lists.last(chunks);
+      SampleChunk chunk = chunks.getLast();
       long before = chunk.heapBytes();
       chunk.putLast(time, sample.value());
       heapBytes += chunk.heapBytes() - before;

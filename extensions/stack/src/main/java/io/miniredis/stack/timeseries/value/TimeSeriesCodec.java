@@ -2,7 +2,6 @@ package io.miniredis.stack.timeseries.value;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.miniredis.backport.MoreMath;
 import io.miniredis.server.value.bytes.ByteSource;
 import io.miniredis.server.value.module.ModuleInput;
 import io.miniredis.server.value.module.ModuleOutput;
@@ -122,7 +121,7 @@ public final class TimeSeriesCodec {
     }
     // Older versions of Redis allow any size.
     int bytes =
-        MoreMath.clamp(chunkSize & -8, SeriesOptions.MIN_CHUNK_SIZE, SeriesOptions.MAX_CHUNK_SIZE);
+        Math.clamp(chunkSize & -8, SeriesOptions.MIN_CHUNK_SIZE, SeriesOptions.MAX_CHUNK_SIZE);
     TimeSeriesValue series =
         new TimeSeriesValue(
             new SeriesOptions(

@@ -1,6 +1,5 @@
 package io.miniredis.stack.vectorset.value;
 
-import io.miniredis.backport.Lists;
 import io.miniredis.server.value.HeapSize;
 import io.miniredis.server.value.ValueType;
 import io.miniredis.server.value.bytes.Slice;
@@ -157,7 +156,7 @@ public final class VectorSetValue extends ModuleValue {
   boolean append(byte[] name, float norm, byte @Nullable [] attributes) {
     boolean isNew = idsByName().put(name, size()) == null;
     elements.add(new Element(name, norm, attributes));
-    account(Lists.last(elements), 1);
+    account(elements.getLast(), 1);
     return isNew;
   }
 
@@ -181,7 +180,7 @@ public final class VectorSetValue extends ModuleValue {
     idsByName().remove(name(id));
     account(elements.get(id), -1);
     index.remove(id);
-    Element last = Lists.removeLast(elements);
+    Element last = elements.removeLast();
     if (id < size()) {
       index.move(size(), id);
       elements.set(id, last);

@@ -1,4 +1,4 @@
-package io.miniredis.backport;
+package io.miniredis.server.engine.clock;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
@@ -7,8 +7,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Timeouts of futures. The timer of {@link CompletableFuture} is a thread that never ends, and on
- * Java 17 it keeps the class loader of its first user. This one ends when it is idle.
+ * Timeouts of futures. The timer of {@link CompletableFuture} is a thread that never ends, and it
+ * inherits the context class loader of its first user. This one ends when it is idle, so that the
+ * class loader of a closed server can be collected.
  */
 public final class Timeouts {
   private static final long IDLE_MILLIS = 200;
@@ -17,7 +18,9 @@ public final class Timeouts {
   private Timeouts() {}
 
   private static ScheduledThreadPoolExecutor timer() {
-    var timer = new ScheduledThreadPoolExecutor(1, Threads.daemons("mini-redis-timeout"));
+    var timer =
+        new ScheduledThreadPoolExecutor(
+            1, Thread.ofPlatform().daemon().name("mini-redis-timeout").factory());
     timer.setRemoveOnCancelPolicy(true);
     timer.setKeepAliveTime(IDLE_MILLIS, TimeUnit.MILLISECONDS);
     timer.allowCoreThreadTimeOut(true);
