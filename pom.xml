@@ -95,9 +95,11 @@
     <nullaway.version>0.14.4</nullaway.version>
     <google-java-format.version>2.0.0</google-java-format.version>
 
+    <!-- Held back: the tests are written for JUnit 5. JUnitVersionsTest runs the extension on 6. -->
     <junit.version>5.14.5</junit.version>
-    <!-- The other lines of Spring Boot 4 are in integration-tests/spring-boot-boms. -->
-    <spring-boot4.version>4.1.3</spring-boot4.version>
+    <!-- integration-tests/spring-boot-boms repeats it, and also tests 4.0. -->
+    <spring-boot4.version>4.2.1</spring-boot4.version>
+    <!-- The oldest supported lines: the Spring modules must link against them, and are tested on them. -->
     <spring-boot3.version>3.5.16</spring-boot3.version>
     <spring6.version>6.2.19</spring6.version>
     <assertj.version>3.27.7</assertj.version>
@@ -777,7 +779,7 @@
               <dependency>
                 <groupId>org.codehaus.mojo</groupId>
                 <artifactId>extra-enforcer-rules</artifactId>
-                <version>1.14.0</version>
+                <version>1.15.0</version>
               </dependency>
             </dependencies>
             <executions>

@@ -12,6 +12,6 @@
   <artifactId>mini-redis-spring-boot-bom-4.0</artifactId>
 
   <properties>
-    <spring-boot.version>4.0.10</spring-boot.version>
+    <spring-boot.version>4.0.11</spring-boot.version>
   </properties>
 </project>
