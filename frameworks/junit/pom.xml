@@ -242,7 +242,7 @@
                   <sourceDirs>
                     <sourceDir>src/test/kotlin</sourceDir>
                   </sourceDirs>
-                  <jvmTarget>17</jvmTarget>
+                  <jvmTarget>25</jvmTarget>
                   <useDaemon>false</useDaemon>
                 </configuration>
               </execution>

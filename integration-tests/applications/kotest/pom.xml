@@ -12,7 +12,7 @@
   <properties>
     <kotlin.version>2.5.0</kotlin.version>
     <kotest.version>6.2.7</kotest.version>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
   </properties>
 
@@ -76,7 +76,7 @@
           </execution>
         </executions>
         <configuration>
-          <jvmTarget>17</jvmTarget>
+          <jvmTarget>25</jvmTarget>
           <useDaemon>false</useDaemon>
         </configuration>
       </plugin>

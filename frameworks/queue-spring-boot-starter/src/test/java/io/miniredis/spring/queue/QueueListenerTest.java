@@ -393,7 +393,7 @@ class QueueListenerTest {
   static class Surroundings extends Calls {
     @QueueListener("q")
     void work() {
-      calls.add(Thread.currentThread().toString().startsWith("VirtualThread"));
+      calls.add(Thread.currentThread().isVirtual());
       calls.add(MDC.get("jobQueue") + " " + MDC.get("jobId"));
     }
   }
@@ -409,7 +409,7 @@ class QueueListenerTest {
           .withPropertyValues(virtual ? "spring.threads.virtual.enabled=true" : "other=true")
           .run(context -> {
             String id = jobs(context).put("q", "");
-            assertThat(Calls.next(context)).isEqualTo(virtual && Runtime.version().feature() >= 21);
+            assertThat(Calls.next(context)).isEqualTo(virtual);
             assertThat(Calls.next(context)).isEqualTo("q " + id);
 
             jobs(context).put("q", "", PutOptions.defaults().withId("Müller\nforged"));

@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 import org.springframework.context.annotation.ClassPathScanningCandidateComponentProvider;
 import org.springframework.core.type.filter.AssignableTypeFilter;
 
-/** The embedded jar has classes of Java 21, Lucene's, which a scan on Java 17 must get past. */
+/** An application's component scan may cover the embedded jar, so Spring must read its classes. */
 class ClassPathScanningTest {
   @Test
   void aScanGetsThroughTheRelocatedLibraries() {
