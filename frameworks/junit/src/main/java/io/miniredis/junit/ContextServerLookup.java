@@ -77,7 +77,7 @@ final class ContextServerLookup {
       }
       return " in context " + root.hashCode();
     } catch (RuntimeException | LinkageError e) {
-      return ""; // Spring 5 hides this API. An invalid configuration fails its own class later
+      return ""; // an invalid configuration fails its own class later
     }
   }
 

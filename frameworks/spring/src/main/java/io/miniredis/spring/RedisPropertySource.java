@@ -30,12 +30,9 @@ public final class RedisPropertySource extends EnumerablePropertySource<Object> 
 
   private static final String PREFIX = "spring.data.redis.";
 
-  /** That of Spring Boot 2, which many applications have kept for their own factories. */
+  /** Spring Boot no longer reads it, but many applications have kept it for their own factories. */
   private static final String OLD_PREFIX = "spring.redis.";
 
-  private static final boolean IS_SPRING_5 =
-      !ClassUtils.isPresent(
-          "org.springframework.aot.AotDetector", Environment.class.getClassLoader());
   private static final List<String> NODE_LISTS =
       List.of("sentinel.nodes", "cluster.nodes", "masterreplica.nodes");
   private static final Pattern DATABASE_OF_URL = Pattern.compile(".*//.*/(\\d+)(\\?.*)?");
@@ -50,20 +47,20 @@ public final class RedisPropertySource extends EnumerablePropertySource<Object> 
   private RedisPropertySource(
       Environment application, Supplier<@Nullable ServerAddress> server, String database) {
     super(NAME);
+    refuseSpring5();
     this.application = application;
     this.server = server;
     this.factory = environment -> ofServer(environment, server);
     this.hasOldPrefix =
-        IS_SPRING_5
-            || Stream.concat(Stream.of("host", "port", "url"), NODE_LISTS.stream())
-                .flatMap(name -> Stream.of(name, name + "[0]"))
-                .anyMatch(name -> application.containsProperty(OLD_PREFIX + name));
+        Stream.concat(Stream.of("host", "port", "url"), NODE_LISTS.stream())
+            .flatMap(name -> Stream.of(name, name + "[0]"))
+            .anyMatch(name -> application.containsProperty(OLD_PREFIX + name));
     put("host", ServerAddress::host);
     put("port", address -> Integer.toString(address.port()));
     put("url", address -> address.uri() + (database.equals("0") ? "" : "/" + database));
     put("database", address -> database);
     put("ssl.enabled", address -> Boolean.toString(address.usesTls()));
-    replace("ssl", address -> Boolean.toString(address.usesTls())); // until Spring Boot 3.0
+    replace("ssl", address -> Boolean.toString(address.usesTls())); // its name under the old prefix
     put(
         "password",
         has("password") ? RedisPropertySource::passwordOrEmpty : ServerAddress::password);
@@ -123,6 +120,16 @@ public final class RedisPropertySource extends EnumerablePropertySource<Object> 
    */
   public RedisPropertySource refresh(Environment current) {
     return factory.apply(current);
+  }
+
+  /** Spring Boot 2 would ignore these properties, and connect to its default, localhost:6379. */
+  private static void refuseSpring5() {
+    ClassLoader spring = Environment.class.getClassLoader();
+    if (!ClassUtils.isPresent("org.springframework.aot.AotDetector", spring)) {
+      throw new IllegalStateException(
+          "Mini-Redis does not support Spring Framework 5 and Spring Boot 2, whose tests could reach"
+              + " a real Redis. Upgrade to Spring Framework 6.2 or Spring Boot 3.5, or newer");
+    }
   }
 
   /** A value may refer to a variable that only production has: {@code ${REDIS_URL}}. */

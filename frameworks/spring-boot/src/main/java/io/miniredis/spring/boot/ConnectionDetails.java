@@ -26,8 +26,7 @@ import org.springframework.util.ClassUtils;
 
 /**
  * Spring Boot's connection details for the test's server, which they always describe as a single
- * one. Boot 3.1 and 4 have the same interface in different packages, so this is a proxy. Earlier
- * versions have none, and read only the properties.
+ * one. Boot 3 and 4 have the same interface in different packages, so this is a proxy.
  */
 final class ConnectionDetails implements InvocationHandler {
   private static final Logger LOG = LoggerFactory.getLogger(ConnectionDetails.class);
@@ -53,10 +52,10 @@ final class ConnectionDetails implements InvocationHandler {
       DefaultListableBeanFactory beans,
       Environment environment,
       Supplier<@Nullable ServerAddress> server) {
-    Class<?> type = type(beans);
-    if (type == null || ClassUtils.isPresent(REDISSONS_STARTER, beans.getBeanClassLoader())) {
+    if (ClassUtils.isPresent(REDISSONS_STARTER, beans.getBeanClassLoader())) {
       beans.addBeanPostProcessor(new SingleServer());
     }
+    Class<?> type = type(beans);
     if (type == null || testDeclares(beans, type)) {
       return;
     }
@@ -173,7 +172,7 @@ final class ConnectionDetails implements InvocationHandler {
         server.get(), "the MiniRedis bean cannot depend on the connection details of Redis");
   }
 
-  /** For those who choose between Sentinel, cluster and one server by Boot's properties class. */
+  /** Redisson's starter chooses between Sentinel, cluster and one server by Boot's properties. */
   private static final class SingleServer implements BeanPostProcessor {
     @Override
     public Object postProcessAfterInitialization(Object bean, String name) {

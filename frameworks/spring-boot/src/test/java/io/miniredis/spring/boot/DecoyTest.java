@@ -105,7 +105,7 @@ class DecoyTest {
     }
   }
 
-  static class HandMadeAsInBoot2 {
+  static class HandMadeWithTheOldPrefix {
     @Bean
     LettuceConnectionFactory factory(@Value("${spring.redis.port}") int port) {
       return new LettuceConnectionFactory("127.0.0.1", port);
@@ -173,7 +173,7 @@ class DecoyTest {
   @TestPropertySource(properties = "spring.data.redis.masterreplica.nodes=" + ADDRESS)
   static class MasterAndReplicas {}
 
-  @SpringJUnitConfig(HandMadeAsInBoot2.class)
+  @SpringJUnitConfig(HandMadeWithTheOldPrefix.class)
   @TestPropertySource(properties = "spring.redis.port=${decoy.port}")
   static class OldPrefix {}
 
@@ -184,7 +184,7 @@ class DecoyTest {
   @SpringJUnitConfig(RegisteredWithAFile.class)
   static class EarlyReaderOfAFile {}
 
-  @SpringJUnitConfig(HandMadeAsInBoot2.class)
+  @SpringJUnitConfig(HandMadeWithTheOldPrefix.class)
   @MiniRedisTest
   static class LateOldPrefixBesideTheAnnotation {
     @DynamicPropertySource
