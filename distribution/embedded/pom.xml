@@ -111,34 +111,9 @@
           </execution>
         </executions>
       </plugin>
-      <!-- Lucene is Java 21, so it goes where Java 17 and its tools do not look. -->
       <plugin>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
-          <execution>
-            <id>lucene</id>
-            <phase>prepare-package</phase>
-            <goals>
-              <goal>unpack</goal>
-            </goals>
-            <configuration>
-              <artifactItems>
-                <artifactItem>
-                  <groupId>org.apache.lucene</groupId>
-                  <artifactId>lucene-core</artifactId>
-                  <includes>org/**</includes>
-                </artifactItem>
-                <!-- Search uses only its stemmers. -->
-                <artifactItem>
-                  <groupId>org.apache.lucene</groupId>
-                  <artifactId>lucene-analysis-common</artifactId>
-                  <includes>org/tartarus/**</includes>
-                </artifactItem>
-              </artifactItems>
-              <overWriteReleases>true</overWriteReleases>
-              <outputDirectory>${project.build.outputDirectory}/META-INF/versions/21</outputDirectory>
-            </configuration>
-          </execution>
           <execution>
             <id>licenses</id>
             <phase>prepare-package</phase>
@@ -215,15 +190,6 @@
                   <pattern>org.tartarus</pattern>
                   <shadedPattern>io.miniredis.shaded.tartarus</shadedPattern>
                 </relocation>
-                <!-- The same two again, for the names of their files. -->
-                <relocation>
-                  <pattern>META-INF/versions/21/org/apache/lucene</pattern>
-                  <shadedPattern>META-INF/versions/21/io/miniredis/shaded/lucene</shadedPattern>
-                </relocation>
-                <relocation>
-                  <pattern>META-INF/versions/21/org/tartarus</pattern>
-                  <shadedPattern>META-INF/versions/21/io/miniredis/shaded/tartarus</shadedPattern>
-                </relocation>
                 <relocation>
                   <pattern>org.locationtech.jts</pattern>
                   <shadedPattern>io.miniredis.shaded.jts</shadedPattern>
@@ -251,18 +217,12 @@
                     <exclude>**/module-info.class</exclude>
                   </excludes>
                 </filter>
-                <!-- Its services; its classes are in this module's own jar. -->
-                <filter>
-                  <artifact>org.apache.lucene:*</artifact>
-                  <includes>
-                    <include>META-INF/**</include>
-                  </includes>
-                </filter>
+                <!-- Search uses only its stemmers. -->
                 <filter>
                   <artifact>org.apache.lucene:lucene-analysis-common</artifact>
-                  <excludes>
-                    <exclude>**</exclude>
-                  </excludes>
+                  <includes>
+                    <include>org/tartarus/**</include>
+                  </includes>
                 </filter>
                 <!-- Nothing refers to blocking sockets, client pools, traffic shaping, packet captures,
                      address filters or Java serialization. -->
@@ -297,7 +257,6 @@
                 </transformer>
                 <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer">
                   <manifestEntries>
-                    <Multi-Release>true</Multi-Release>
                     <Implementation-Title>Mini-Redis</Implementation-Title>
                     <Implementation-Version>${project.version}</Implementation-Version>
                   </manifestEntries>

@@ -15,20 +15,20 @@ final class ChildJvm {
   private ChildJvm() {}
 
   /** Returns the lines of the output, the log included, as one text with commas between them. */
-  static String run(Path jdk, List<String> flags, Class<?> program, String... args) {
-    return runWith("slf4j-", jdk, flags, program, args);
+  static String run(List<String> flags, Class<?> program, String... args) {
+    return runWith("slf4j-", flags, program, args);
   }
 
   /** As {@link #run}, with those entries of this JVM's class path in which a pattern is found. */
   static String runWith(
-      String pattern, Path jdk, List<String> flags, Class<?> program, String... args) {
+      String pattern, List<String> flags, Class<?> program, String... args) {
     String libraries =
         Arrays.stream(Launcher.CLASS_PATH.split(File.pathSeparator))
             .filter(Pattern.compile(pattern).asPredicate())
             .collect(Collectors.joining(File.pathSeparator));
     String tests = Path.of("target", "test-classes").toString();
     String classPath = String.join(File.pathSeparator, JAR.toString(), libraries, tests);
-    String output = Launcher.javaOf(jdk, flags, "-cp", classPath, program.getName(), args).run();
+    String output = Launcher.java(flags, "-cp", classPath, program.getName(), args).run();
     return output.lines().toList().toString();
   }
 }

@@ -2,20 +2,17 @@ package io.miniredis.embedded;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The console needs only the published jar and its WebJars. CI also runs this on JDK 17. */
+/** The console needs only the published jar and its WebJars. */
 class ConsoleBesideShadedJarTest {
-  private static final Path JDK = Path.of(System.getProperty("java.home"));
-
   @Test
   @Tag("slow")
   void oneMoreDependencyServesTheConsole() throws Exception {
     String console = "slf4j-|webjars|extensions.console|mini-redis-console";
-    assertThat(ChildJvm.runWith(console, JDK, List.of(), ConsoleProgram.class))
+    assertThat(ChildJvm.runWith(console, List.of(), ConsoleProgram.class))
         .contains(
             "The console is at http://127.0.0.1:",
             "app.js 200",
@@ -28,7 +25,7 @@ class ConsoleBesideShadedJarTest {
   @Test
   @Tag("slow")
   void withoutItTheErrorNamesTheArtifact() throws Exception {
-    assertThat(ChildJvm.run(JDK, List.of(), ConsoleProgram.class))
+    assertThat(ChildJvm.run(List.of(), ConsoleProgram.class))
         .contains("needs io.miniredis:mini-redis-console");
   }
 }

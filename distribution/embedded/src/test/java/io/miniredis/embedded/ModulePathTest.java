@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The published jar as a module. CI also runs this on JDK 17. */
+/** The published jar as a module. */
 @Tag("slow")
 class ModulePathTest {
   private static final String REQUIRES = "requires io.miniredis.server;";
@@ -40,7 +40,7 @@ class ModulePathTest {
     assertThat(program.compile(REQUIRES, stack + main)).isEmpty();
 
     assertThat(program.run())
-        .contains(Runtime.version().feature() >= 21 ? "vector 1" : "search needs Java 21")
+        .contains("vector 1")
         .contains("types ReJSON-RL TSDB-TYPE MBbloom-- vectorset", "a script of a WebJar")
         .containsPattern("mini_redis_version:\\d")
         .doesNotContain("WARNING", "ERROR");

@@ -40,30 +40,14 @@ class ShadedJarTest {
           "L(io/netty|org/apache/(lucene|commons/codec)|org/tartarus|org/locationtech)/");
   private static final String SERVICES = "META-INF/services/";
   private static final long MEBIBYTE = 1 << 20;
-  private static final int CLASS_VERSION_OF_JAVA_17 = 61;
 
+  /** A class in META-INF/versions would fail this too: the jar is not a multi-release jar. */
   @Test
   void everyClassIsInOurPackages() throws IOException {
     assertThat(entries().filter(name -> name.endsWith(".class")))
         .isNotEmpty()
-        .allMatch(name -> name.matches("(META-INF/versions/21/)?io/miniredis/.*|module-info.class"))
+        .allMatch(name -> name.matches("io/miniredis/.*|module-info.class"))
         .anyMatch(name -> name.startsWith("io/miniredis/shaded/netty/channel/nio/"));
-  }
-
-  @Test
-  @Tag("slow")
-  void onlyLuceneIsNewerThanJava17AndOnlyJava21SeesIt() throws IOException {
-    List<String> newer = new ArrayList<>();
-    try (JarFile jar = new JarFile(JAR.toFile())) {
-      for (ZipEntry entry : jar.stream().filter(e -> e.getName().endsWith(".class")).toList()) {
-        if (jar.getInputStream(entry).readNBytes(8)[7] > CLASS_VERSION_OF_JAVA_17) {
-          newer.add(entry.getName());
-        }
-      }
-    }
-    assertThat(newer)
-        .allMatch(
-            name -> name.matches("META-INF/versions/21/io/miniredis/shaded/(lucene|tartarus)/.*"));
   }
 
   @Test
@@ -96,7 +80,7 @@ class ShadedJarTest {
   @Test
   @Tag("slow")
   void aClosedServerLetsItsClassLoaderGo(@TempDir Path directory) throws Exception {
-    // From Java 18 on, the JDK's cache of method handles has soft references to record classes.
+    // The JDK's cache of method handles has soft references to record classes.
     List<String> flags = List.of("-XX:SoftRefLRUPolicyMSPerMB=0", "-Ddirectory=" + directory);
     String tests = Path.of("target", "test-classes").toString();
     assertThat(run(flags, UnloadingProgram.class, JAR.toString(), tests))
@@ -159,12 +143,9 @@ class ShadedJarTest {
   }
 
   @Test
-  void itHasAllStackTypesAndFromJava21OnSearch() throws Exception {
+  void itHasAllStackTypesAndSearch() throws Exception {
     assertThat(run(StackProgram.class))
-        .contains(
-            Runtime.version().feature() >= 21
-                ? "stem 1, sound 1, fuzzy 1, number 1, place 1, shape 1, vector 1"
-                : "ERR search needs Java 21 or newer")
+        .contains("stem 1, sound 1, fuzzy 1, number 1, place 1, shape 1, vector 1")
         .contains("numbers [2e23,0.1]")
         .contains("types ReJSON-RL TSDB-TYPE MBbloom-- vectorset")
         .doesNotContain("WARNING");
@@ -250,7 +231,7 @@ class ShadedJarTest {
   @Test
   void aReaderOfStreamsFindsTheManifest() throws IOException {
     try (JarInputStream jar = new JarInputStream(Files.newInputStream(JAR))) {
-      assertThat(jar.getManifest().getMainAttributes().getValue("Multi-Release")).isEqualTo("true");
+      assertThat(jar.getManifest().getMainAttributes().getValue("Implementation-Title")).isEqualTo("Mini-Redis");
     }
   }
 
@@ -280,6 +261,6 @@ class ShadedJarTest {
   }
 
   private static String run(List<String> flags, Class<?> program, String... args) throws Exception {
-    return ChildJvm.run(Path.of(System.getProperty("java.home")), flags, program, args);
+    return ChildJvm.run(flags, program, args);
   }
 }

@@ -38,9 +38,6 @@ final class UnloadingProgram {
     Iterator<ExecutorService> unused = callers.iterator();
     WeakReference<ClassLoader> loader =
         use(args[0], args[1], task -> CompletableFuture.runAsync(task, unused.next()).join());
-    // Java 17 caches a method handle for the last record class that it has linked, whosever it is.
-    var other = new Other("");
-    System.out.println(other + " " + other.hashCode() + " " + other.equals(new Other("")));
     for (int i = 0; i < MAX_COLLECTIONS && loader.get() != null; i++) {
       Thread.sleep(50); // for threads that are ending
       System.gc();
@@ -48,8 +45,6 @@ final class UnloadingProgram {
     System.out.println("the class loader is " + (loader.get() == null ? "collected" : "reachable"));
     callers.forEach(ExecutorService::shutdown);
   }
-
-  private record Other(String text) {}
 
   /** A thread of the container: it is older than the application, and outlives it. */
   private static ExecutorService caller() {
@@ -65,8 +60,21 @@ final class UnloadingProgram {
     URL[] path = {Path.of(jar).toUri().toURL(), Path.of(tests).toUri().toURL()};
     try (URLClassLoader loader = new URLClassLoader(path, new OnlySlf4j())) {
       Class<?> application = loader.loadClass(UnloadingProgram.class.getName() + "$Application");
-      ((Consumer<Executor>) application.getConstructor().newInstance()).accept(threads);
+      ((Consumer<Executor>) application.getConstructor().newInstance())
+          .accept(task -> threads.execute(() -> runIn(loader, task)));
       return new WeakReference<>(loader);
+    }
+  }
+
+  /** Threads that the task starts inherit this context class loader, and keep it while they run. */
+  private static void runIn(ClassLoader loader, Runnable task) {
+    Thread thread = Thread.currentThread();
+    ClassLoader own = thread.getContextClassLoader();
+    thread.setContextClassLoader(loader);
+    try {
+      task.run();
+    } finally {
+      thread.setContextClassLoader(own);
     }
   }
 

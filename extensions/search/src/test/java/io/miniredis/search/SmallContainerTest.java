@@ -6,7 +6,7 @@ import io.miniredis.server.engine.LocalEngine;
 import io.miniredis.server.engine.memory.HeapLimits;
 import org.junit.jupiter.api.Test;
 
-/** Search does not fit a small container. DockerImageTest has an index that arrives in a file. */
+/** Search does not fit a small container. IndexesInASmallContainerTest has indexes in files. */
 class SmallContainerTest {
   private static String create(long containerMib) {
     LocalEngine local =

@@ -71,12 +71,7 @@ public final class Launcher {
 
   /** A JVM of this JDK, with flags for a fast start. */
   public static Launcher java(Object... arguments) {
-    return javaOf(JDK, arguments);
-  }
-
-  /** A JVM of another JDK, with flags for a fast start. */
-  public static Launcher javaOf(Path jdk, Object... arguments) {
-    return of(jdk.resolve("bin").resolve("java"), FAST_START, arguments);
+    return of(JDK.resolve("bin").resolve("java"), FAST_START, arguments);
   }
 
   /** The main method of a class, in a JVM with the class path of this one. */

@@ -31,7 +31,7 @@ import org.tartarus.snowball.ext.TamilStemmer;
 import org.tartarus.snowball.ext.TurkishStemmer;
 import org.tartarus.snowball.ext.YiddishStemmer;
 
-/** The Snowball stemmers. They are not in {@link Language}, which must load on Java 17. */
+/** The Snowball stemmers. They are not in {@link Language}, which must load without Lucene. */
 final class Stemmers {
   private Stemmers() {}
 

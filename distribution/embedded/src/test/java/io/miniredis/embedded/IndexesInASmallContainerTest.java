@@ -6,21 +6,21 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Hands one directory from the build's JDK to JDK 17 and back. */
-@EnabledIfSystemProperty(named = "jdk17", matches = ".+", disabledReason = "it needs -Djdk17=HOME")
-@Tag("external")
-class IndexesOnJava17Test {
-  private static final String REFUSAL = "ERR search needs Java 21 or newer, and this is Java 17";
+/** Hands one directory from a server with search to one whose container is too small, and back. */
+@Tag("slow")
+class IndexesInASmallContainerTest {
+  private static final int LARGE_MIB = 192;
+  private static final int SMALL_MIB = 128;
+  private static final String REFUSAL = "-ERR search needs 192 MiB of memory or more";
 
   @TempDir Path directory;
 
   @Test
-  void definitionsOfSnapshotAndAppendOnlyFileSurviveARewriteOnJava17() throws Exception {
+  void definitionsOfSnapshotAndAppendOnlyFileSurviveARewriteWithoutSearch() {
     run(
-        "java.home",
+        LARGE_MIB,
         "FT.CREATE saved LANGUAGE english TEMPORARY 3600 SCHEMA t TEXT PHONETIC dm:en",
         "FT.CREATE dropped SCHEMA t TEXT",
         "FT.SYNUPDATE saved group quick fast",
@@ -32,9 +32,9 @@ class IndexesOnJava17Test {
         "FT.ALIASADD alias logged",
         "FT.DICTADD terms one");
 
-    String on17 =
+    String small =
         run(
-            "jdk17",
+            SMALL_MIB,
             "FT.SEARCH saved *",
             "FT.CONFIG GET *",
             "FT.DROPINDEX saved",
@@ -43,29 +43,29 @@ class IndexesOnJava17Test {
             "INFO everything",
             "BGREWRITEAOF");
 
-    assertThat(on17)
-        .containsOnlyOnce("The definitions of indexes are kept, but not used: search needs Java 21")
+    assertThat(small)
+        .containsOnlyOnce("The definitions of indexes are kept, but not used: search needs 192 MiB")
         .contains("FT.SEARCH " + REFUSAL, "FT.CONFIG " + REFUSAL, "FT.DROPINDEX " + REFUSAL)
         .contains("search_number_of_indexes:2")
-        .doesNotContain("ERROR");
+        .doesNotContain("ERROR", "io.miniredis.shaded.lucene", "io.miniredis.shaded.tartarus");
     assertThat(
             run(
-                "java.home",
+                LARGE_MIB,
                 "FT._LIST",
                 "FT.SEARCH saved fast NOCONTENT",
                 "FT.SEARCH alias @n>0 DIALECT 2 NOCONTENT",
                 "FT.DICTDUMP terms",
                 "FT.SUGGET words hel"))
-        .contains(
-            "[\"saved\", \"logged\"]", "[1, \"hash\"]", "[1, \"json\"]", "\"one\"", "\"hello\"");
+        .contains("FT._LIST [+saved +logged]", "[:1 hash]", "[:1 json]", "[one]", "[hello]");
   }
 
-  /** Runs the commands on the JDK whose home is in a system property, and returns the output. */
-  private String run(String jdk, String... commands) throws Exception {
-    return ChildJvm.run(
-        Path.of(System.getProperty(jdk)),
-        List.of("-Ddirectory=" + directory),
-        CommandsProgram.class,
-        commands);
+  /** Returns the output of the commands, and in a small container also the classes that load. */
+  private String run(int containerMib, String... commands) {
+    List<String> flags =
+        List.of(
+            "-Ddirectory=" + directory,
+            "-Dcontainer=" + containerMib,
+            containerMib == SMALL_MIB ? "-verbose:class" : "-Xlog:disable");
+    return ChildJvm.runWith("slf4j-|testkit", flags, CommandsProgram.class, commands);
   }
 }
