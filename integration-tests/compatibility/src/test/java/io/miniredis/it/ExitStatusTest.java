@@ -13,8 +13,6 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledForJreRange;
-import org.junit.jupiter.api.condition.JRE;
 import org.junit.jupiter.api.io.TempDir;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.exceptions.JedisException;
@@ -220,7 +218,6 @@ class ExitStatusTest {
   }
 
   @Test
-  @EnabledForJreRange(min = JRE.JAVA_23) // the first with this option
   void aMemberThatCannotStartItsRaftNodeExitsWithTheCause() {
     String port = "" + FreePorts.next();
     try (MiniRedisProcess server =

@@ -39,12 +39,11 @@ final class InfoCpu {
   /**
    * The user time is coarser than the total, so their difference could fall; a counter must not.
    */
-  @SuppressWarnings("deprecation") // Java 17 lacks Thread.threadId
   private void read(Thread main) {
     ThreadMXBean threads = ManagementFactory.getThreadMXBean();
     if (threads.isThreadCpuTimeSupported()) {
-      userNanos = Math.max(userNanos, threads.getThreadUserTime(main.getId()));
-      systemNanos = Math.max(systemNanos, threads.getThreadCpuTime(main.getId()) - userNanos);
+      userNanos = Math.max(userNanos, threads.getThreadUserTime(main.threadId()));
+      systemNanos = Math.max(systemNanos, threads.getThreadCpuTime(main.threadId()) - userNanos);
     }
   }
 
