@@ -38,7 +38,7 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class SharedFormatsTest {
   /** The newest feature version of the released commit. Nothing can be added to it. */
-  private static final int RELEASED = 1;
+  private static final int RELEASED = 2;
 
   private static final Path RECORD =
       Repository.ROOT.resolve(

@@ -1,7 +1,6 @@
 package io.miniredis.it.docs;
 
 import io.miniredis.testkit.Checkout;
-import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 
@@ -13,11 +12,5 @@ class ReleasedTutorialsTest extends TutorialsTest {
   @Override
   Path checkout() {
     return released;
-  }
-
-  /** The released pages show the output of Maven before 3.10. */
-  @Override
-  String read(String page) throws IOException {
-    return super.read(page).replace("[INFO] BUILD FAILURE", "[ERROR] BUILD FAILURE");
   }
 }

@@ -27,7 +27,7 @@ class TutorialsTest {
     return DocPage.ROOT;
   }
 
-  String read(String page) throws IOException {
+  private String read(String page) throws IOException {
     return Files.readString(checkout().resolve("docs/getting-started").resolve(page));
   }
 

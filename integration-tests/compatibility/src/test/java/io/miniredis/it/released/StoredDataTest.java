@@ -37,7 +37,16 @@ class StoredDataTest {
 
   /** No setting names the kind of persistence, so each version uses its own default. */
   @Test
+  void theDefaultFilesOfAShutdown() throws IOException {
+    List<String> data = fillTheReleasedServer();
+    server.stop();
+
+    assertThisServerHas(data);
+  }
+
+  @Test
   void theSnapshotOfAShutdown() throws IOException {
+    server.configure("--appendonly", "no");
     List<String> data = fillTheReleasedServer();
     server.stop();
 
@@ -60,8 +69,8 @@ class StoredDataTest {
 
   /** The rules for these have changed with feature version 2, and a replay must keep the old. */
   @Test
-  void aLogWithPurgesDeadLettersAndReusedIds() {
-    server.configure("--appendonly", "yes", "--appendfsync", "always", "--save", "");
+  void aRaftLogOfFeatureVersion1WithPurgesDeadLettersAndReusedIds() {
+    server.configure("--cluster-nodes", server.address(), "--cluster-max-feature-version", "1");
     server.configure("--enable-debug-command", "yes");
     server.start(released);
     reuseIds();
@@ -76,7 +85,7 @@ class StoredDataTest {
   }
 
   @Test
-  void aGroupKeepsTheReleasedRulesUntilItsFeatureVersionRises() {
+  void aGroupKeepsTheRulesOfFeatureVersion1UntilThatRises() {
     server.configure("--cluster-nodes", server.address(), "--cluster-max-feature-version", "1");
     server.start(candidate);
     reuseIds();
