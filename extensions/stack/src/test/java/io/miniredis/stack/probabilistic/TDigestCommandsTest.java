@@ -7,6 +7,17 @@ import org.junit.jupiter.api.Test;
 
 class TDigestCommandsTest extends LineTest {
   @Test
+  void aQuantileMayLieBetweenZeroAndNegativeZero() {
+    client.pipeline(
+        "TDIGEST.CREATE t COMPRESSION 10",
+        "TDIGEST.ADD t" + " 0".repeat(50),
+        "TDIGEST.ADD t" + " -0.0".repeat(50));
+    for (int percent = 0; percent <= 100; percent += 5) {
+      assertThat(send("TDIGEST.QUANTILE t " + percent / 100.0)).isIn("[0]", "['-0']");
+    }
+  }
+
+  @Test
   void fewObservationsGiveExactReplies() {
     client.pipeline("TDIGEST.CREATE t", "TDIGEST.ADD t 40 10 30 20");
     assertThat(send("TDIGEST.QUANTILE t 0 0.5 1")).isEqualTo("[10 30 40]");
