@@ -54,24 +54,7 @@ final class BulkChange {
     if (jobs.stream().anyMatch(job -> job.size() != 2)) {
       throw new Refusal(400, "Each job must be an id and a digest.");
     }
-    requireDigests(request);
     new BulkChange().run(request, jobs.stream().map(command).toList());
-  }
-
-  /**
-   * Refuses the request if the leader of the queue does not know digests. Its Q.CANCEL would take
-   * the condition for further ids, and cancel the job in any case.
-   */
-  static void requireDigests(UserRequest request) throws IOException {
-    String key = request.parameters().text("key");
-    RespValue reply = request.client().call(List.of("Q.JOB", key, "0", "WITHDIGEST"));
-    if (reply.isError() && reply.text().startsWith("ERR wrong number of arguments")) {
-      throw new Refusal(
-          422,
-          "The leader runs an older release, which cannot check a job before it changes it."
-              + " Finish the upgrade, or use the console of the leader.");
-    }
-    reply.orRefuse();
   }
 
   private void run(UserRequest request, List<List<String>> commands) throws IOException {

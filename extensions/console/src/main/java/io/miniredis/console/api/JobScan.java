@@ -71,7 +71,6 @@ final class JobScan implements CursorWalk.Visitor {
    * that give the order of the changes.
    */
   static void names(UserRequest request) throws IOException {
-    BulkChange.requireDigests(request);
     JobFilter filter = new JobFilter(request);
     CursorWalk.run(
         request,

@@ -1,6 +1,6 @@
 // Changes of jobs. Each names the digest of its job, so the server spares a job that is no longer
 // the one on the screen, such as a later one with the same id.
-import { isError, orThrow, runIn, stream, tryAllIn } from '../core/api.js';
+import { orThrow, runIn, stream, tryAllIn } from '../core/api.js';
 import { startOf } from '../core/bytes.js';
 import { currentDatabase } from '../core/router.js';
 import { NEVER } from '../ui/bulk-change.js';
@@ -36,10 +36,6 @@ async function identify(database, key, shown) {
     database,
     ...ids.map((id) => /** @type {const} */ (['Q.JOB', key, id, 'WITHDIGEST'])),
   );
-  if (replies.some((reply) => isError(reply) && reply.$error.startsWith('ERR wrong number')))
-    throw new Error(
-      'The leader runs an older release. Finish the upgrade, or use the console of the leader.',
-    );
   return replies
     .map(orThrow)
     .flatMap((job, i) =>
