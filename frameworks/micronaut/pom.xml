@@ -19,9 +19,9 @@
     <slow-and-external.phase>none</slow-and-external.phase>
     <japicmp.skip>false</japicmp.skip>
 
-    <!-- What this module is compiled against. -->
-    <micronaut.version>4.10.15</micronaut.version>
-    <micronaut-test.version>4.10.2</micronaut-test.version>
+    <!-- What this module is compiled against. Its tests also run it on Micronaut 4. -->
+    <micronaut.version>5.3.4</micronaut.version>
+    <micronaut-test.version>5.2.0</micronaut-test.version>
     <jakarta-inject.version>2.0.1</jakarta-inject.version>
   </properties>
 

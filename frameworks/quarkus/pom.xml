@@ -19,10 +19,10 @@
     <slow-and-external.phase>none</slow-and-external.phase>
     <japicmp.skip>false</japicmp.skip>
 
-    <!-- What this module is compiled against. -->
-    <quarkus.version>3.33.2</quarkus.version>
-    <smallrye-config.version>3.16.0</smallrye-config.version>
-    <microprofile-config.version>3.1</microprofile-config.version>
+    <!-- What this module is compiled against. Its tests also run it on Quarkus 3. -->
+    <quarkus.version>4.0.2.1</quarkus.version>
+    <smallrye-config.version>4.3.1</smallrye-config.version>
+    <microprofile-config.version>3.1.3</microprofile-config.version>
   </properties>
 
   <dependencies>

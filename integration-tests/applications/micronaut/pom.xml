@@ -10,8 +10,8 @@
   <version>1</version>
 
   <properties>
-    <micronaut.version>4.10.8</micronaut.version>
-    <maven.compiler.release>17</maven.compiler.release>
+    <micronaut.version>5.2.11</micronaut.version>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
   </properties>
 
@@ -37,6 +37,8 @@
     <dependency>
       <groupId>io.micronaut.redis</groupId>
       <artifactId>micronaut-redis-lettuce</artifactId>
+      <!-- Held back: the build cannot resolve 7, which the platform of Micronaut 5 names. -->
+      <version>6.9.0</version>
     </dependency>
     <dependency>
       <groupId>io.micronaut</groupId>
@@ -80,4 +82,13 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <id>micronaut-4</id>
+      <properties>
+        <micronaut.version>4.10.21</micronaut.version>
+      </properties>
+    </profile>
+  </profiles>
 </project>

@@ -10,15 +10,14 @@
   <version>1</version>
 
   <properties>
-    <quarkus.version>3.33.2</quarkus.version>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
   </properties>
 
   <dependencyManagement>
     <dependencies>
       <dependency>
-        <groupId>io.quarkus</groupId>
+        <groupId>${quarkus.bom-group}</groupId>
         <artifactId>quarkus-bom</artifactId>
         <version>${quarkus.version}</version>
         <type>pom</type>
@@ -36,10 +35,6 @@
     </dependency>
     <dependency>
       <groupId>io.quarkus</groupId>
-      <artifactId>quarkus-redis-client</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.quarkus</groupId>
       <artifactId>quarkus-junit</artifactId>
       <scope>test</scope>
     </dependency>
@@ -52,6 +47,7 @@
   </dependencies>
 
   <build>
+    <sourceDirectory>${shop.sources}</sourceDirectory>
     <plugins>
       <plugin>
         <artifactId>maven-resources-plugin</artifactId>
@@ -101,4 +97,46 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <id>quarkus-3</id>
+      <activation>
+        <activeByDefault>true</activeByDefault>
+      </activation>
+      <properties>
+        <!-- Held back: a release of the long-term support line whose Redis extension the build can resolve. -->
+        <quarkus.version>3.33.2</quarkus.version>
+        <quarkus.bom-group>io.quarkus</quarkus.bom-group>
+        <shop.sources>src/main/java</shop.sources>
+      </properties>
+      <dependencies>
+        <dependency>
+          <groupId>io.quarkus</groupId>
+          <artifactId>quarkus-redis-client</artifactId>
+        </dependency>
+      </dependencies>
+    </profile>
+
+    <!-- With Jedis, because the build cannot resolve quarkus-redis-client 4. -->
+    <profile>
+      <id>quarkus-4</id>
+      <properties>
+        <quarkus.version>4.0.2.1</quarkus.version>
+        <quarkus.bom-group>io.quarkus.platform</quarkus.bom-group>
+        <shop.sources>src/quarkus-4/java</shop.sources>
+      </properties>
+      <dependencies>
+        <dependency>
+          <groupId>io.quarkus</groupId>
+          <artifactId>quarkus-arc</artifactId>
+        </dependency>
+        <dependency>
+          <groupId>redis.clients</groupId>
+          <artifactId>jedis</artifactId>
+          <version>8.0.2</version>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

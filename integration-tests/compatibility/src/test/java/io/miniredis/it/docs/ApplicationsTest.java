@@ -61,7 +61,7 @@ class ApplicationsTest {
   }
 
   @Test
-  void quarkus() throws Exception {
+  void quarkus3() throws Exception {
     copy("quarkus");
 
     Build build = build("mini-redis-quarkus", "verify");
@@ -82,12 +82,41 @@ class ApplicationsTest {
     assertJUnitAloneAsksFor("mini-redis-quarkus");
   }
 
+  /** The application has its own clients, so the tests that need the Redis extension stay out. */
   @Test
-  void micronaut() throws Exception {
+  void quarkus4() throws Exception {
+    copy("quarkus");
+    String tests = "-Dtest=AbsentAnnotationTest,CartTest,FailingTest,FieldTest,OtherOptionsTest";
+
+    Build build = build("mini-redis-quarkus", "test", "-Pquarkus-4", tests);
+
+    build.assertResults(
+        3,
+        "FailingTest.withAReport",
+        "FailingTest.withAFaultThatNeverFires",
+        "FieldTest",
+        "OtherOptionsTest.wouldPass");
+    assertCommonFailures(build);
+    assertThat(build.failures.get("OtherOptionsTest.wouldPass")).contains("its own @TestProfile");
+    assertThat(build.output).contains("Quarkus 4.");
+  }
+
+  @Test
+  void micronaut4() throws Exception {
     copy("micronaut");
 
-    Build build = build("mini-redis-micronaut", "test");
+    assertMicronautResults(build("mini-redis-micronaut", "test", "-Pmicronaut-4"));
+  }
 
+  @Test
+  void micronaut5() throws Exception {
+    copy("micronaut");
+
+    assertMicronautResults(build("mini-redis-micronaut", "test"));
+    assertJUnitAloneAsksFor("mini-redis-micronaut");
+  }
+
+  private static void assertMicronautResults(Build build) {
     build.assertResults(
         14,
         "AbsentAnnotationTest.withAFaultThatNeverFires",
@@ -103,7 +132,6 @@ class ApplicationsTest {
     assertThat(build.output.lines().filter("stopped: PONG"::equals))
         .as("contexts whose server has outlived their beans")
         .hasSize(12);
-    assertJUnitAloneAsksFor("mini-redis-micronaut");
   }
 
   @Test
