@@ -15,11 +15,11 @@
   <description>Raft and the cluster bus, for a cluster of several processes.</description>
 
   <properties>
-    <!-- Protobuf and Disruptor use Unsafe. Unlike the option of that name, JDK 21 accepts the property.
-         The second one fails the tests with a protobuf that would warn of SOFAJRaft's generated code in every member's log. -->
+    <!-- Protobuf and Disruptor use Unsafe.
+         The second flag fails the tests with a protobuf that would warn of SOFAJRaft's generated code in every member's log. -->
     <module.jvm.flags>-Dsun.misc.unsafe.memory.access=allow -Dcom.google.protobuf.error_on_unsafe_pre22_gencode</module.jvm.flags>
 
-    <!-- SOFAJRaft and its libraries. Its generated code warns with a newer protobuf, and needs Disruptor 3. -->
+    <!-- SOFAJRaft and its libraries. Held back: its generated code warns with a newer protobuf, and it needs Disruptor 3. -->
     <jraft.version>1.4.1</jraft.version>
     <jraft-protobuf.version>3.25.5</jraft-protobuf.version>
     <disruptor.version>3.4.4</disruptor.version>

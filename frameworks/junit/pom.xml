@@ -21,10 +21,11 @@
 
     <!-- Our extension is also tested with it. Spring Boot 4 brings its own, by its BOM. -->
     <junit6.version>6.1.3</junit6.version>
-    <!-- What this module is tested with beside the newest ones. -->
+    <!-- Held back: the oldest JUnit with all that this module uses. -->
     <junit-baseline.version>5.12.2</junit-baseline.version>
-    <!-- The platform of JUnit 5.10. -->
+    <!-- Held back: the platform of JUnit 5.10, the oldest that is supported. -->
     <junit-older.version>1.10.3</junit-older.version>
+    <!-- Held back: the client of Spring Boot 3.5, whose Netty is not the one inside the server. -->
     <netty41.version>4.1.142.Final</netty41.version>
     <lettuce6.version>6.6.0.RELEASE</lettuce6.version>
   </properties>

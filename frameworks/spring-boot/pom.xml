@@ -20,6 +20,7 @@
     <!-- For the clients of the tests: the JVM warns when Netty 4.1 uses Unsafe. -->
     <module.jvm.flags>-Dio.netty.noUnsafe=true</module.jvm.flags>
 
+    <!-- Held back: the one that Spring Boot 3.5 manages. -->
     <jedis6.version>6.0.0</jedis6.version>
   </properties>
 
