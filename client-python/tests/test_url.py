@@ -120,6 +120,28 @@ async def test_a_server_without_auth_quotes_the_password_in_vain(put, caplog):
     assert "SECRET" not in everything_in(raised.value) + caplog.text
 
 
+@pytest.mark.parametrize(
+    "failure",
+    [
+        redis.ResponseError("unknown command 'AUTH'"),
+        redis.ConnectionError("closed"),
+        TimeoutError(),
+    ],
+    ids=repr,
+)
+def test_a_failure_after_a_refused_hello_does_not_have_the_password_in_its_context(failure):
+    """Since 8.2, redis-py falls back to AUTH while it handles the error of HELLO."""
+    failure.__context__ = redis.ResponseError(
+        "unknown command 'HELLO', with args beginning with: '3' 'AUTH' 'default' 'SECRET'"
+    )
+    retries = Retries(("Q.PUT", "jobs"), 0)
+    with pytest.raises(QueueError):
+        for _ in range(2):
+            retries.pause_after(failure, was_sent=False)
+    assert "unknown command 'HELLO'" in everything_in(failure)
+    assert "SECRET" not in everything_in(failure)
+
+
 def test_no_repr_has_the_password():
     url = "redis://:SECRET@host"
     queue = Queue("jobs", url=url)

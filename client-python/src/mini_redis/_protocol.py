@@ -14,7 +14,7 @@ from typing import Any, Literal, TypedDict
 from redis import exceptions
 
 from ._errors import NotLeased, QueueConnectionError, QueueError, QueueFull, QueueShutDown, escape
-from ._tracebacks import escape_traceback
+from ._tracebacks import escape_traceback, reachable
 
 LOG = logging.getLogger("mini_redis")
 LOG.addFilter(escape_traceback)
@@ -241,6 +241,19 @@ _ONCE = ("Q.RETRY", "Q.PURGE", "DEL")
 _CHANGES = ("Q.CANCEL", "Q.RESUME", "Q.SEND", "Q.UNREPEAT")
 
 
+def _remove_quoted_arguments(failure: BaseException) -> None:
+    """A server that lacks HELLO or AUTH quotes their arguments, and so the password.
+
+    redis-py tries AUTH while it handles the error of HELLO, which makes that error the context of
+    whatever fails next, also of a timeout.
+    """
+    for error in reachable(failure):
+        if isinstance(error, exceptions.RedisError):
+            start, quotes, _ = str(error).partition(", with args beginning with")
+            if quotes:
+                error.args = (start,)
+
+
 class Retries:
     """The attempts of one command, with exponential backoff.
 
@@ -277,9 +290,9 @@ class Retries:
 
     def pause_after(self, failure: Exception, was_sent: bool) -> float:
         """Returns the time until the next attempt, or raises our exception if there is none."""
+        _remove_quoted_arguments(failure)
         if isinstance(failure, exceptions.RedisError):
-            # A server that lacks AUTH or HELLO quotes their arguments. Other errors quote IDs.
-            failure.args = (escape(str(failure).partition(", with args beginning with")[0]),)
+            failure.args = (escape(str(failure)),)  # it may quote an ID
         code = _CODES.get(type(failure).__name__)
         message = f"{code} {failure}" if code else str(failure) or type(failure).__name__
         if code or isinstance(failure, exceptions.ResponseError):

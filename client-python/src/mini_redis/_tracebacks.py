@@ -9,14 +9,14 @@ from ._errors import escape
 def escape_traceback(record: logging.LogRecord) -> bool:
     """A log filter. It replaces the exception with an escaped copy if any text in it needs that."""
     if record.exc_info and (error := record.exc_info[1]) is not None:
-        errors = _reachable(error)
+        errors = reachable(error)
         if any(text != escape(text) for each in errors for text in _texts(each)):
             copy = _copy_all(errors)[id(error)]
             record.exc_info = (type(copy), copy, record.exc_info[2])
     return True
 
 
-def _reachable(error: BaseException) -> list[BaseException]:
+def reachable(error: BaseException) -> list[BaseException]:
     """An exception with all its causes, contexts and members."""
     found: dict[int, BaseException] = {}
     pending: list[BaseException | None] = [error]
