@@ -38,19 +38,22 @@ final class Ast {
 
   sealed interface Expr {}
 
+  /** An expression that can be assigned to. */
+  sealed interface Target extends Expr {}
+
   record Constant(Object value) implements Expr {}
 
   record Vararg() implements Expr {}
 
   record Lambda(Function function, int line) implements Expr {}
 
-  record Local(Variable variable) implements Expr {}
+  record Local(Variable variable) implements Target {}
 
-  record UpvalueExpr(int index, String name) implements Expr {}
+  record UpvalueExpr(int index, String name) implements Target {}
 
-  record Global(LuaString name, int line) implements Expr {}
+  record Global(LuaString name, int line) implements Target {}
 
-  record Index(Expr table, Expr key, int line) implements Expr {}
+  record Index(Expr table, Expr key, int line) implements Target {}
 
   record Call(Expr function, @Nullable LuaString method, List<Expr> args, int line)
       implements Expr {}
@@ -72,7 +75,7 @@ final class Ast {
 
   record LocalFunction(Variable variable, Lambda function) implements Stat {}
 
-  record Assign(List<Expr> targets, List<Expr> values, int line) implements Stat {}
+  record Assign(List<Target> targets, List<Expr> values, int line) implements Stat {}
 
   record CallStat(Call call) implements Stat {}
 

@@ -2,6 +2,7 @@ package io.miniredis.lua;
 
 import io.miniredis.lua.Ast.Expr;
 import io.miniredis.lua.Ast.Stat;
+import io.miniredis.lua.Ast.Target;
 import io.miniredis.lua.Ast.Variable;
 import java.util.ArrayList;
 import java.util.List;
@@ -68,39 +69,30 @@ final class Compiler extends ExpressionCompiler {
   }
 
   private void statement(Stat stat) {
-    if (stat instanceof Ast.LocalStat s) {
-      local(s);
-    } else if (stat instanceof Ast.LocalFunction s) {
-      s.variable().register = reserve(1);
-      if (s.variable().captured) {
-        emit(Opcode.LOADNIL, s.variable().register, s.variable().register);
-        wrap(s.variable());
+    switch (stat) {
+      case Ast.LocalStat s -> local(s);
+      case Ast.LocalFunction s -> {
+        s.variable().register = reserve(1);
+        if (s.variable().captured) {
+          emit(Opcode.LOADNIL, s.variable().register, s.variable().register);
+          wrap(s.variable());
+        }
+        store(s.variable(), s.function());
       }
-      store(s.variable(), s.function());
-    } else if (stat instanceof Ast.Assign s) {
-      assign(s);
-    } else if (stat instanceof Ast.CallStat s) {
-      int mark = free;
-      call(s.call(), 0);
-      free = mark;
-    } else if (stat instanceof Ast.Do s) {
-      block(s.body());
-    } else if (stat instanceof Ast.While s) {
-      whileLoop(s);
-    } else if (stat instanceof Ast.Repeat s) {
-      repeatLoop(s);
-    } else if (stat instanceof Ast.If s) {
-      ifThen(s);
-    } else if (stat instanceof Ast.NumericFor s) {
-      numericFor(s);
-    } else if (stat instanceof Ast.GenericFor s) {
-      genericFor(s);
-    } else if (stat instanceof Ast.Break) {
-      breaks.add(jump());
-    } else if (stat instanceof Ast.Return s) {
-      ret(s);
-    } else {
-      throw new AssertionError(stat);
+      case Ast.Assign s -> assign(s);
+      case Ast.CallStat s -> {
+        int mark = free;
+        call(s.call(), 0);
+        free = mark;
+      }
+      case Ast.Do s -> block(s.body());
+      case Ast.While s -> whileLoop(s);
+      case Ast.Repeat s -> repeatLoop(s);
+      case Ast.If s -> ifThen(s);
+      case Ast.NumericFor s -> numericFor(s);
+      case Ast.GenericFor s -> genericFor(s);
+      case Ast.Break _ -> breaks.add(jump());
+      case Ast.Return s -> ret(s);
     }
   }
 
@@ -126,7 +118,7 @@ final class Compiler extends ExpressionCompiler {
       assignOne(s.targets().get(0), s.values().get(0), s.line());
     } else {
       List<int[]> places = new ArrayList<>();
-      for (Expr target : s.targets()) {
+      for (Target target : s.targets()) {
         places.add(place(target, true));
       }
       int first = free;
@@ -139,7 +131,7 @@ final class Compiler extends ExpressionCompiler {
     free = mark;
   }
 
-  private void assignOne(Expr target, Expr value, int at) {
+  private void assignOne(Target target, Expr value, int at) {
     if (target instanceof Ast.Local local) {
       store(local.variable(), value);
       return;
@@ -175,7 +167,7 @@ final class Compiler extends ExpressionCompiler {
   }
 
   /** Evaluates the table and key of an assignment target. */
-  private int[] place(Expr target, boolean several) {
+  private int[] place(Target target, boolean several) {
     if (target instanceof Ast.Index index) {
       int table = several ? nextRegister(index.table()) : anyRegister(index.table());
       int key =
@@ -187,18 +179,19 @@ final class Compiler extends ExpressionCompiler {
     return new int[0];
   }
 
-  private void store(Expr target, int[] place, int from) {
-    if (target instanceof Ast.Local l) {
-      emit(l.variable().captured ? Opcode.SETCAPTURED : Opcode.MOVE, l.variable().register, from);
-    } else if (target instanceof Ast.UpvalueExpr o) {
-      emit(Opcode.SETUPVAL, from, o.index());
-    } else if (target instanceof Ast.Global g) {
-      emit(Opcode.SETGLOBAL, from, constant(g.name()));
-    } else if (target instanceof Ast.Index i) {
-      emit(Opcode.SETTABLE, place[0], place[1], from);
-      nameOperands(OperandNames.of(i.table()));
-    } else {
-      throw new IllegalStateException("not assignable: " + target);
+  private void store(Target target, int[] place, int from) {
+    switch (target) {
+      case Ast.Local l ->
+          emit(
+              l.variable().captured ? Opcode.SETCAPTURED : Opcode.MOVE,
+              l.variable().register,
+              from);
+      case Ast.UpvalueExpr o -> emit(Opcode.SETUPVAL, from, o.index());
+      case Ast.Global g -> emit(Opcode.SETGLOBAL, from, constant(g.name()));
+      case Ast.Index i -> {
+        emit(Opcode.SETTABLE, place[0], place[1], from);
+        nameOperands(OperandNames.of(i.table()));
+      }
     }
   }
 

@@ -5,7 +5,6 @@ import io.miniredis.lua.Ast.Operator;
 import io.miniredis.lua.Ast.Variable;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
 import java.util.function.Predicate;
@@ -115,40 +114,33 @@ abstract class ExpressionCompiler extends BytecodeWriter {
   /** Evaluates one value into a register. */
   void into(Expr e, int target) {
     int mark = free;
-    if (e instanceof Ast.Constant c) {
-      load(c.value(), target);
-    } else if (e instanceof Ast.Vararg) {
-      emit(Opcode.VARARG, target, 2);
-    } else if (e instanceof Ast.Lambda l) {
-      lambda(l, target);
-    } else if (e instanceof Ast.Local l) {
-      read(l.variable(), target);
-    } else if (e instanceof Ast.UpvalueExpr o) {
-      emit(Opcode.GETUPVAL, target, o.index());
-    } else if (e instanceof Ast.Global g) {
-      line = g.line();
-      emit(Opcode.GETGLOBAL, target, constant(g.name()));
-    } else if (e instanceof Ast.Index i) {
-      index(i, prefix(i.table()), target);
-    } else if (e instanceof Ast.Call c) {
-      int first = free;
-      call(c, 1);
-      if (first != target) {
-        emit(Opcode.MOVE, target, first);
+    switch (e) {
+      case Ast.Constant c -> load(c.value(), target);
+      case Ast.Vararg _ -> emit(Opcode.VARARG, target, 2);
+      case Ast.Lambda l -> lambda(l, target);
+      case Ast.Local l -> read(l.variable(), target);
+      case Ast.UpvalueExpr o -> emit(Opcode.GETUPVAL, target, o.index());
+      case Ast.Global g -> {
+        line = g.line();
+        emit(Opcode.GETGLOBAL, target, constant(g.name()));
       }
-    } else if (e instanceof Ast.Binary b) {
-      binary(b, target);
-    } else if (e instanceof Ast.Unary u) {
-      int operand = anyRegister(u.operand());
-      line = u.line();
-      emit(u.opcode(), target, operand);
-      nameOperands(OperandNames.of(u.operand()));
-    } else if (e instanceof Ast.Paren p) {
-      into(p.inner(), target);
-    } else if (e instanceof Ast.Constructor c) {
-      constructor(c, target);
-    } else {
-      throw new AssertionError(e);
+      case Ast.Index i -> index(i, prefix(i.table()), target);
+      case Ast.Call c -> {
+        int first = free;
+        call(c, 1);
+        if (first != target) {
+          emit(Opcode.MOVE, target, first);
+        }
+      }
+      case Ast.Binary b -> binary(b, target);
+      case Ast.Unary u -> {
+        int operand = anyRegister(u.operand());
+        line = u.line();
+        emit(u.opcode(), target, operand);
+        nameOperands(OperandNames.of(u.operand()));
+      }
+      case Ast.Paren p -> into(p.inner(), target);
+      case Ast.Constructor c -> constructor(c, target);
     }
     free = mark;
   }
@@ -251,7 +243,7 @@ abstract class ExpressionCompiler extends BytecodeWriter {
     switch (b.op()) {
       case AND, OR -> {
         List<Ast.Binary> chain = chain(b, b.op()::equals);
-        into(chain.get(0).left(), target);
+        into(chain.getFirst().left(), target);
         for (Ast.Binary link : chain) {
           emit(Opcode.TEST, target, b.op() == Operator.OR ? 1 : 0);
           int end = jump();
@@ -271,14 +263,13 @@ abstract class ExpressionCompiler extends BytecodeWriter {
     for (Expr e = last; e instanceof Ast.Binary b && belongs.test(b.op()); e = b.left()) {
       chain.add(b);
     }
-    Collections.reverse(chain);
-    return chain;
+    return chain.reversed();
   }
 
   private void arithmetic(Ast.Binary last, int target) {
     List<Ast.Binary> chain = chain(last, Operator::isArithmetic);
     int mark = free;
-    int left = operand(chain.get(0).left());
+    int left = operand(chain.getFirst().left());
     for (int i = 0; i < chain.size(); i++) {
       Ast.Binary b = chain.get(i);
       int right = operand(b.right());
@@ -398,7 +389,7 @@ abstract class ExpressionCompiler extends BytecodeWriter {
     List<Integer> skip = new ArrayList<>();
     List<Integer> decided = decides == when ? jumps : skip;
     List<Ast.Binary> chain = chain(b, b.op()::equals);
-    condition(chain.get(0).left(), decides, decided);
+    condition(chain.getFirst().left(), decides, decided);
     for (Ast.Binary link : chain.subList(0, chain.size() - 1)) {
       condition(link.right(), decides, decided);
     }
@@ -410,7 +401,7 @@ abstract class ExpressionCompiler extends BytecodeWriter {
   private int leftOfComparison(Ast.Binary last) {
     List<Ast.Binary> chain = chain(last, Operator::isComparison);
     int mark = free;
-    int left = operand(chain.get(0).left());
+    int left = operand(chain.getFirst().left());
     for (Ast.Binary b : chain.subList(0, chain.size() - 1)) {
       int jump = compare(b, left, true);
       free = mark;

@@ -172,7 +172,7 @@ abstract class ExpressionParser {
 
   // ---- expressions
 
-  Expr variable(String name) {
+  Ast.Target variable(String name) {
     Variable local = scope.find(name);
     if (local != null) {
       return new Ast.Local(local);
@@ -326,7 +326,7 @@ abstract class ExpressionParser {
     }
   }
 
-  Expr field(Expr table) {
+  Ast.Index field(Expr table) {
     lexer.next();
     LuaString key = LuaString.of(name());
     return new Ast.Index(table, new Ast.Constant(key), lexer.lastLine);

@@ -191,7 +191,7 @@ final class Parser extends ExpressionParser {
 
   private Stat functionStat(int line) {
     lexer.next();
-    Expr target = variable(name());
+    Ast.Target target = variable(name());
     LuaString method = null;
     while (lexer.is('.')) {
       target = field(target);
@@ -233,7 +233,7 @@ final class Parser extends ExpressionParser {
     if (first instanceof Ast.Call call) {
       return new Ast.CallStat(call);
     }
-    List<Expr> targets = new ArrayList<>(List.of(assignable(first)));
+    List<Ast.Target> targets = new ArrayList<>(List.of(assignable(first)));
     while (accept(',')) {
       targets.add(assignable(primary()));
       if (targets.size() > MAX_DEPTH) {
@@ -245,10 +245,10 @@ final class Parser extends ExpressionParser {
     return new Ast.Assign(targets, values, lexer.lastLine);
   }
 
-  private Expr assignable(Expr e) {
-    if (e instanceof Ast.Call || e instanceof Ast.Paren) {
-      throw lexer.error("syntax error");
+  private Ast.Target assignable(Expr e) {
+    if (e instanceof Ast.Target target) {
+      return target;
     }
-    return e;
+    throw lexer.error("syntax error");
   }
 }
