@@ -85,54 +85,37 @@ final class QueryPlanner {
   }
 
   private QueryIterator plan(QueryNode node, TextScope scope) throws IOException {
-    if (node instanceof QueryNode.All) {
-      return new WildcardIterator(List.of(), view.numbers(), deadline);
-    } else if (node instanceof QueryNode.Nothing) {
-      return union(List.of());
-    } else if (node instanceof QueryNode.Term n) {
-      return term(InvertedIndex.WORDS, n.text(), scope);
-    } else if (node instanceof QueryNode.Expansion n) {
-      return term(n.variant() ? InvertedIndex.VARIANTS : InvertedIndex.WORDS, n.text(), scope);
-    } else if (node instanceof QueryNode.TermPattern n) {
-      return pattern(InvertedIndex.WORDS, n.kind(), n.text(), scope);
-    } else if (node instanceof QueryNode.Fuzzy n) {
-      return fuzzy(n, scope);
-    } else if (node instanceof QueryNode.Phrase n) {
-      return intersection(plan(n.children(), scope), 0, true);
-    } else if (node instanceof QueryNode.Intersection n) {
-      return intersection(n, QueryAttributes.NONE, scope);
-    } else if (node instanceof QueryNode.Union n) {
-      return union(plan(n.children(), scope));
-    } else if (node instanceof QueryNode.Not n) {
-      return new NotIterator(plan(n.child(), scope), view.numbers(), deadline);
-    } else if (node instanceof QueryNode.Optional n) {
-      return new WildcardIterator(List.of(plan(n.child(), scope)), view.numbers(), deadline);
-    } else if (node instanceof QueryNode.InFields n) {
-      return plan(n.child(), new TextScope(index.definition(), n.within(scope.fields)));
-    } else if (node instanceof QueryNode.Attributed n) {
-      return attributed(n, scope);
-    } else if (node instanceof QueryNode.Tags n) {
-      return tags(n);
-    } else if (node instanceof QueryNode.NumericRange n) {
-      return found("NUMERIC", ranges.numbers(n));
-    } else if (node instanceof QueryNode.GeoRadius n) {
-      return found("GEO", ranges.positions(n.field(), n.circle()));
-    } else if (node instanceof QueryNode.Shape n) {
-      return shapes(n);
-    } else if (node instanceof QueryNode.Missing n) {
-      return missing(n.field());
-    } else if (node instanceof QueryNode.Keys n) {
-      return listed(
-          "ID-LIST-SORTED",
-          n.keys().stream()
-              .flatMap(key -> Stream.ofNullable(view.document(Slice.of(Utf8.encode(key)))))
-              .toList());
-    } else if (node instanceof QueryNode.VectorRange n) {
-      return vectorRange(n.vector(), n.radius());
-    } else if (node instanceof QueryNode.Knn n) {
-      return plan(n.filter(), scope); // SearchQuery picks from its hits
-    }
-    throw new AssertionError(node);
+    return switch (node) {
+      case QueryNode.All _ -> new WildcardIterator(List.of(), view.numbers(), deadline);
+      case QueryNode.Nothing _ -> union(List.of());
+      case QueryNode.Term n -> term(InvertedIndex.WORDS, n.text(), scope);
+      case QueryNode.Expansion n ->
+          term(n.variant() ? InvertedIndex.VARIANTS : InvertedIndex.WORDS, n.text(), scope);
+      case QueryNode.TermPattern n -> pattern(InvertedIndex.WORDS, n.kind(), n.text(), scope);
+      case QueryNode.Fuzzy n -> fuzzy(n, scope);
+      case QueryNode.Phrase n -> intersection(plan(n.children(), scope), 0, true);
+      case QueryNode.Intersection n -> intersection(n, QueryAttributes.NONE, scope);
+      case QueryNode.Union n -> union(plan(n.children(), scope));
+      case QueryNode.Not n -> new NotIterator(plan(n.child(), scope), view.numbers(), deadline);
+      case QueryNode.Optional n ->
+          new WildcardIterator(List.of(plan(n.child(), scope)), view.numbers(), deadline);
+      case QueryNode.InFields n ->
+          plan(n.child(), new TextScope(index.definition(), n.within(scope.fields)));
+      case QueryNode.Attributed n -> attributed(n, scope);
+      case QueryNode.Tags n -> tags(n);
+      case QueryNode.NumericRange n -> found("NUMERIC", ranges.numbers(n));
+      case QueryNode.GeoRadius n -> found("GEO", ranges.positions(n.field(), n.circle()));
+      case QueryNode.Shape n -> shapes(n);
+      case QueryNode.Missing n -> missing(n.field());
+      case QueryNode.Keys n ->
+          listed(
+              "ID-LIST-SORTED",
+              n.keys().stream()
+                  .flatMap(key -> Stream.ofNullable(view.document(Slice.of(Utf8.encode(key)))))
+                  .toList());
+      case QueryNode.VectorRange n -> vectorRange(n.vector(), n.radius());
+      case QueryNode.Knn n -> plan(n.filter(), scope); // SearchQuery picks from its hits
+    };
   }
 
   private List<QueryIterator> plan(List<QueryNode> nodes, TextScope scope) throws IOException {

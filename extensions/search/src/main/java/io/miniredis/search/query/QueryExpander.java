@@ -40,38 +40,48 @@ public final class QueryExpander {
 
   private QueryNode expand(QueryNode node, List<Field> fields, @Nullable Boolean phonetic) {
     UnaryOperator<QueryNode> inner = child -> expand(child, fields, phonetic);
-    if (node instanceof QueryNode.Term term) {
-      return term(term, fields, phonetic);
-    } else if (node instanceof QueryNode.TermPattern n) {
-      checkSuffixes(n, fields);
-      return isSplit(n.text()) ? splitPattern(n) : n;
-    } else if (node instanceof QueryNode.Fuzzy n && isSplit(n.text())) {
-      return new QueryNode.Fuzzy(SimplifiedChinese.of(n.text()), n.distance());
-    } else if (node instanceof QueryNode.Phrase n) {
-      checkOrder(options.slop >= 0 || options.inOrder, fields);
-      return new QueryNode.Phrase(n.children().stream().map(inner).toList());
-    } else if (node instanceof QueryNode.Intersection n) {
-      checkOrder(options.slop >= 0 || options.inOrder, fields);
-      return new QueryNode.Intersection(n.children().stream().map(inner).toList());
-    } else if (node instanceof QueryNode.Union n) {
-      return new QueryNode.Union(n.children().stream().map(inner).toList());
-    } else if (node instanceof QueryNode.Not n) {
-      return new QueryNode.Not(inner.apply(n.child()));
-    } else if (node instanceof QueryNode.Optional n) {
-      return new QueryNode.Optional(inner.apply(n.child()));
-    } else if (node instanceof QueryNode.Knn n) {
-      return new QueryNode.Knn(n.vector(), n.k(), inner.apply(n.filter()));
-    } else if (node instanceof QueryNode.InFields n) {
-      return new QueryNode.InFields(n.fields(), expand(n.child(), n.within(fields), phonetic));
-    } else if (node instanceof QueryNode.Attributed n) {
-      if (n.child() instanceof QueryNode.Intersection || n.child() instanceof QueryNode.Phrase) {
-        checkOrder(n.attributes().slop() >= 0 || n.attributes().inOrder() != null, fields);
+    return switch (node) {
+      case QueryNode.Term term -> term(term, fields, phonetic);
+      case QueryNode.TermPattern n -> {
+        checkSuffixes(n, fields);
+        yield isSplit(n.text()) ? splitPattern(n) : n;
       }
-      Boolean given = n.attributes().phonetic();
-      return new QueryNode.Attributed(
-          n.attributes(), expand(n.child(), fields, given == null ? phonetic : given));
-    }
-    return node;
+      case QueryNode.Fuzzy n ->
+          isSplit(n.text()) ? new QueryNode.Fuzzy(SimplifiedChinese.of(n.text()), n.distance()) : n;
+      case QueryNode.Phrase n -> {
+        checkOrder(options.slop >= 0 || options.inOrder, fields);
+        yield new QueryNode.Phrase(n.children().stream().map(inner).toList());
+      }
+      case QueryNode.Intersection n -> {
+        checkOrder(options.slop >= 0 || options.inOrder, fields);
+        yield new QueryNode.Intersection(n.children().stream().map(inner).toList());
+      }
+      case QueryNode.Union n -> new QueryNode.Union(n.children().stream().map(inner).toList());
+      case QueryNode.Not n -> new QueryNode.Not(inner.apply(n.child()));
+      case QueryNode.Optional n -> new QueryNode.Optional(inner.apply(n.child()));
+      case QueryNode.Knn n -> new QueryNode.Knn(n.vector(), n.k(), inner.apply(n.filter()));
+      case QueryNode.InFields n ->
+          new QueryNode.InFields(n.fields(), expand(n.child(), n.within(fields), phonetic));
+      case QueryNode.Attributed n -> {
+        if (n.child() instanceof QueryNode.Intersection || n.child() instanceof QueryNode.Phrase) {
+          checkOrder(n.attributes().slop() >= 0 || n.attributes().inOrder() != null, fields);
+        }
+        Boolean given = n.attributes().phonetic();
+        yield new QueryNode.Attributed(
+            n.attributes(), expand(n.child(), fields, given == null ? phonetic : given));
+      }
+      case QueryNode.All _,
+          QueryNode.Nothing _,
+          QueryNode.Expansion _,
+          QueryNode.Tags _,
+          QueryNode.NumericRange _,
+          QueryNode.GeoRadius _,
+          QueryNode.Shape _,
+          QueryNode.Missing _,
+          QueryNode.VectorRange _,
+          QueryNode.Keys _ ->
+          node;
+    };
   }
 
   /** The matches of a JSON path have no order, so their words have no distance. */

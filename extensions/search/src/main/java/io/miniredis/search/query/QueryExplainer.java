@@ -38,55 +38,36 @@ public final class QueryExplainer {
   }
 
   private void print(QueryNode node, @Nullable List<Field> fields) {
-    if (node instanceof QueryNode.All) {
-      out.append("<WILDCARD>");
-    } else if (node instanceof QueryNode.Nothing) {
-      out.append("<empty>");
-    } else if (node instanceof QueryNode.Term n) {
-      out.append(n.text().isEmpty() ? "\"\"" : n.text());
-    } else if (node instanceof QueryNode.Expansion n) {
-      out.append(n.text()).append("(expanded)");
-    } else if (node instanceof QueryNode.TermPattern n) {
-      pattern(n);
-    } else if (node instanceof QueryNode.Fuzzy n) {
-      format("FUZZY{%s}", n.text());
-    } else if (node instanceof QueryNode.Phrase n) {
-      block("EXACT ", n.children(), fields);
-    } else if (node instanceof QueryNode.Intersection n) {
-      block("INTERSECT ", n.children(), fields);
-    } else if (node instanceof QueryNode.Union n) {
-      block("UNION ", n.children(), fields);
-    } else if (node instanceof QueryNode.Not n) {
-      block("NOT", List.of(n.child()), fields);
-    } else if (node instanceof QueryNode.Optional n) {
-      block("OPTIONAL", List.of(n.child()), fields);
-    } else if (node instanceof QueryNode.Tags n) {
-      block("TAG:@" + n.field().name() + " ", n.children(), null);
-    } else if (node instanceof QueryNode.InFields n) {
-      print(n.child(), n.fields());
-    } else if (node instanceof QueryNode.Attributed n) {
-      attributed(n, fields);
-    } else if (node instanceof QueryNode.NumericRange n) {
-      out.append(range(n));
-    } else if (node instanceof QueryNode.GeoRadius n) {
-      GeoCircle c = n.circle();
-      format(
-          "GEO %s:{%f,%f --> %f %s}",
-          n.field().name(), c.longitude(), c.latitude(), c.radius(), c.unit());
-    } else if (node instanceof QueryNode.Shape n) {
-      format("GEOSHAPE{%d %s}", n.relation().ordinal() + 1, n.wkt());
-    } else if (node instanceof QueryNode.Missing n) {
-      format("ISMISSING{%s}", n.field().name());
-    } else if (node instanceof QueryNode.Keys n) {
-      format("IDS {%s}", String.join(",", n.keys()));
-    } else if (node instanceof QueryNode.Knn n) {
-      knn(n);
-    } else if (node instanceof QueryNode.VectorRange n) {
-      format(
-          "VECTOR {Vectors that are within %s distance radius from %s}",
-          PrintfDouble.of(n.radius(), 6), n.vector().explain());
-    } else {
-      throw new AssertionError(node);
+    switch (node) {
+      case QueryNode.All _ -> out.append("<WILDCARD>");
+      case QueryNode.Nothing _ -> out.append("<empty>");
+      case QueryNode.Term n -> out.append(n.text().isEmpty() ? "\"\"" : n.text());
+      case QueryNode.Expansion n -> out.append(n.text()).append("(expanded)");
+      case QueryNode.TermPattern n -> pattern(n);
+      case QueryNode.Fuzzy n -> format("FUZZY{%s}", n.text());
+      case QueryNode.Phrase n -> block("EXACT ", n.children(), fields);
+      case QueryNode.Intersection n -> block("INTERSECT ", n.children(), fields);
+      case QueryNode.Union n -> block("UNION ", n.children(), fields);
+      case QueryNode.Not n -> block("NOT", List.of(n.child()), fields);
+      case QueryNode.Optional n -> block("OPTIONAL", List.of(n.child()), fields);
+      case QueryNode.Tags n -> block("TAG:@" + n.field().name() + " ", n.children(), null);
+      case QueryNode.InFields n -> print(n.child(), n.fields());
+      case QueryNode.Attributed n -> attributed(n, fields);
+      case QueryNode.NumericRange n -> out.append(range(n));
+      case QueryNode.GeoRadius n -> {
+        GeoCircle c = n.circle();
+        format(
+            "GEO %s:{%f,%f --> %f %s}",
+            n.field().name(), c.longitude(), c.latitude(), c.radius(), c.unit());
+      }
+      case QueryNode.Shape n -> format("GEOSHAPE{%d %s}", n.relation().ordinal() + 1, n.wkt());
+      case QueryNode.Missing n -> format("ISMISSING{%s}", n.field().name());
+      case QueryNode.Keys n -> format("IDS {%s}", String.join(",", n.keys()));
+      case QueryNode.Knn n -> knn(n);
+      case QueryNode.VectorRange n ->
+          format(
+              "VECTOR {Vectors that are within %s distance radius from %s}",
+              PrintfDouble.of(n.radius(), 6), n.vector().explain());
     }
   }
 
