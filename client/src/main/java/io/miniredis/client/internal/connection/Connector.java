@@ -308,8 +308,7 @@ final class Connector implements AutoCloseable {
   }
 
   private static Throwable rootOf(Throwable problem) {
-    List<Throwable> chain = ErrorText.chain(problem);
-    return chain.get(chain.size() - 1);
+    return ErrorText.chain(problem).getLast();
   }
 
   /** Marks the client as closing: {@link #close} will close all connections together. */

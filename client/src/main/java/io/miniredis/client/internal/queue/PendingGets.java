@@ -144,7 +144,7 @@ public final class PendingGets {
       if (wait != null || getters.isEmpty()) {
         return;
       }
-      unblocked = getters.iterator().next().unblocked;
+      unblocked = getters.getFirst().unblocked;
       started = closed ? null : startGet();
       wait = started;
       idle = closed ? idle : over;
@@ -171,7 +171,7 @@ public final class PendingGets {
   }
 
   private BlockingCommand<List<RawJob>> startGet() {
-    int prefetch = getters.iterator().next().prefetch;
+    int prefetch = getters.getFirst().prefetch;
     WaitArguments arguments =
         new WaitArguments(new GetArguments(sharedArguments, wanted(), prefetch));
     return BlockingCommand.start(
@@ -236,7 +236,7 @@ public final class PendingGets {
   private @Nullable Getter pollGetter() {
     lock.lock();
     try {
-      Getter first = getters.isEmpty() ? null : getters.iterator().next();
+      Getter first = getters.isEmpty() ? null : getters.getFirst();
       getters.remove(first);
       return first;
     } finally {

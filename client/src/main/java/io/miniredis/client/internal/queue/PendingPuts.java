@@ -115,7 +115,7 @@ final class PendingPuts {
       if (first != null || putters.isEmpty()) {
         return;
       }
-      putter = putters.iterator().next();
+      putter = putters.getFirst();
       first = putter;
     } finally {
       lock.unlock();

@@ -4,7 +4,7 @@ import io.miniredis.server.http.HttpExchange;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
-import java.util.Set;
+import java.util.SequencedSet;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -30,7 +30,7 @@ public final class RequestThreads implements AutoCloseable {
   private static final long ANONYMOUS_NANOS = TimeUnit.SECONDS.toNanos(5);
   private static final long CHECK_MILLIS = 100;
 
-  private final Set<HttpExchange> waiting = new LinkedHashSet<>();
+  private final SequencedSet<HttpExchange> waiting = new LinkedHashSet<>();
   private final Map<Thread, Long> anonymousSince = new HashMap<>();
   private final Map<Thread, Long> lastProgress = new HashMap<>();
   private int starting;
@@ -67,8 +67,7 @@ public final class RequestThreads implements AutoCloseable {
         && !pool.isShutdown()
         && starting + anonymousSince.size() < MAX_ANONYMOUS
         && starting + anonymousSince.size() + lastProgress.size() < MAX_THREADS) {
-      HttpExchange request = waiting.iterator().next();
-      waiting.remove(request);
+      HttpExchange request = waiting.removeFirst();
       pool.execute(() -> run(request));
       starting++;
     }
