@@ -12,11 +12,16 @@ import org.jspecify.annotations.Nullable;
  *
  * @param worker null for a callback
  * @param jobs none for a callback, and in a worker's thread between two calls of the handler
+ * @param thread the one that runs it
  * @param outer the task within which this one runs
  */
 public record CurrentTask(
-    Kind kind, @Nullable Worker worker, List<RawJob> jobs, @Nullable CurrentTask outer) {
-  private static final ThreadLocal<@Nullable CurrentTask> OF_THREAD = new ThreadLocal<>();
+    Kind kind,
+    @Nullable Worker worker,
+    List<RawJob> jobs,
+    Thread thread,
+    @Nullable CurrentTask outer) {
+  private static final ScopedValue<CurrentTask> CURRENT = ScopedValue.newInstance();
 
   /** The kinds of tasks. */
   public enum Kind {
@@ -29,36 +34,36 @@ public record CurrentTask(
   }
 
   public static void runCallback(Runnable callback) {
-    CurrentTask task = begin(Kind.CALLBACK, null, List.of());
-    try {
-      callback.run();
-    } finally {
-      task.end();
-    }
+    scope(Kind.CALLBACK, null, List.of()).run(callback);
   }
 
-  public static CurrentTask beginHandler(Worker worker, List<RawJob> jobs) {
-    return begin(Kind.HANDLER, worker, jobs);
+  /** Returns the scope in which to run a handler. The calling thread must enter it at once. */
+  public static ScopedValue.Carrier handler(Worker worker, List<RawJob> jobs) {
+    return scope(Kind.HANDLER, worker, jobs);
   }
 
-  public static CurrentTask beginStep(Worker worker, RawJob job) {
-    return begin(Kind.STEP, worker, List.of(job));
+  /** Returns the scope in which to run a step. The calling thread must enter it at once. */
+  public static ScopedValue.Carrier step(Worker worker, RawJob job) {
+    return scope(Kind.STEP, worker, List.of(job));
   }
 
-  private static CurrentTask begin(Kind kind, @Nullable Worker worker, List<RawJob> jobs) {
-    CurrentTask task = new CurrentTask(kind, worker, jobs, OF_THREAD.get());
-    OF_THREAD.set(task);
-    return task;
+  private static ScopedValue.Carrier scope(Kind kind, @Nullable Worker worker, List<RawJob> jobs) {
+    Thread thread = Thread.currentThread();
+    return ScopedValue.where(CURRENT, new CurrentTask(kind, worker, jobs, thread, innermost()));
   }
 
-  /** Must be called by the thread that has begun this task. */
-  public void end() {
-    OF_THREAD.set(outer);
+  /**
+   * A subtask of a {@code StructuredTaskScope} inherits the binding, but runs beside the task and
+   * not within it: its steps have no order, for example.
+   */
+  private static @Nullable CurrentTask innermost() {
+    CurrentTask task = CURRENT.isBound() ? CURRENT.get() : null;
+    return task != null && task.thread.equals(Thread.currentThread()) ? task : null;
   }
 
   /** Whether the calling thread runs any task, of any client. */
   public static boolean exists() {
-    return OF_THREAD.get() != null;
+    return innermost() != null;
   }
 
   /** Whether the calling thread is one of a worker's own. */
@@ -83,7 +88,7 @@ public record CurrentTask(
   }
 
   private static @Nullable CurrentTask find(Predicate<CurrentTask> condition) {
-    CurrentTask task = OF_THREAD.get();
+    CurrentTask task = innermost();
     while (task != null && !condition.test(task)) {
       task = task.outer;
     }

@@ -84,10 +84,13 @@ final class DeadJobHooks {
   }
 
   private void run(LeasedJob job, JobRunner.Body hook) {
+    CurrentTask.handler(worker, List.of()).run(() -> runInterruptibly(job, hook));
+  }
+
+  private void runInterruptibly(LeasedJob job, JobRunner.Body hook) {
     synchronized (running) {
       running.add(Thread.currentThread());
     }
-    CurrentTask task = CurrentTask.beginHandler(worker, List.of());
     try {
       interceptors.run(List.of(job), hook);
     } catch (Throwable thrown) {
@@ -96,7 +99,6 @@ final class DeadJobHooks {
           .alwaysWarn(
               "the hook for the dead " + job + " failed: " + ErrorText.summary(thrown), thrown);
     } finally {
-      task.end();
       synchronized (running) {
         running.remove(Thread.currentThread());
       }

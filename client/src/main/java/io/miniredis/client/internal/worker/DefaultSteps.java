@@ -69,21 +69,22 @@ final class DefaultSteps implements Steps {
   }
 
   @Override
+  @NullUnmarked
   public void run(String name, Action work) {
-    StepRunner.RunningStep running = runner.begin(name);
-    try {
-      if (replay(name) == null) {
-        runWork(
-            name,
-            () -> {
-              work.run();
-              return null;
-            });
-        storeOutcome(name, new byte[0]);
-      }
-    } finally {
-      runner.end(running);
-    }
+    runner.call(
+        name,
+        () -> {
+          if (replay(name) == null) {
+            runWork(
+                name,
+                () -> {
+                  work.run();
+                  return null;
+                });
+            storeOutcome(name, new byte[0]);
+          }
+          return null;
+        });
   }
 
   @Override
@@ -91,24 +92,23 @@ final class DefaultSteps implements Steps {
   public <T extends @Nullable Object> T run(
       String name, Codec<T> codec, Callable<? extends T> work) {
     Objects.requireNonNull(codec, "codec");
-    StepRunner.RunningStep running = runner.begin(name);
-    try {
-      byte[] replayed = replay(name);
-      if (replayed != null) {
-        return decode(name, codec, replayed);
-      }
-      byte[] bytes = encode(name, codec, runWork(name, work));
-      T copy;
-      try {
-        copy = decode(name, codec, bytes);
-      } catch (QueueCodecException e) {
-        throw runner.recordFatal(Codecs.withoutRetry(e));
-      }
-      storeOutcome(name, bytes);
-      return copy;
-    } finally {
-      runner.end(running);
-    }
+    return runner.call(
+        name,
+        () -> {
+          byte[] replayed = replay(name);
+          if (replayed != null) {
+            return decode(name, codec, replayed);
+          }
+          byte[] bytes = encode(name, codec, runWork(name, work));
+          T copy;
+          try {
+            copy = decode(name, codec, bytes);
+          } catch (QueueCodecException e) {
+            throw runner.recordFatal(Codecs.withoutRetry(e));
+          }
+          storeOutcome(name, bytes);
+          return copy;
+        });
   }
 
   /**
@@ -166,16 +166,15 @@ final class DefaultSteps implements Steps {
 
   @Override
   public <T> void save(String name, @Nullable T value, Codec<T> codec) {
-    StepRunner.RunningStep running = runner.beginStore(name);
-    try {
-      checkAllowed(name);
-      use(name, CURSOR);
-      byte[] bytes = encode(name, codec, value);
-      store(name, bytes, "CURSOR");
-      saved.put(name, bytes.clone());
-    } finally {
-      runner.end(running);
-    }
+    runner.runStore(
+        name,
+        () -> {
+          checkAllowed(name);
+          use(name, CURSOR);
+          byte[] bytes = encode(name, codec, value);
+          store(name, bytes, "CURSOR");
+          saved.put(name, bytes.clone());
+        });
     runner.checkOpen();
   }
 

@@ -1,8 +1,5 @@
 package io.miniredis.client.internal.worker;
 
-import io.miniredis.client.Worker;
-import io.miniredis.client.internal.CurrentTask;
-import io.miniredis.client.internal.RawJob;
 import java.util.List;
 import java.util.stream.IntStream;
 
@@ -12,21 +9,17 @@ import java.util.stream.IntStream;
  */
 final class HandlerCall {
   private final List<LeasedJob> jobs;
-  private final CurrentTask task;
   private final Thread thread = Thread.currentThread();
   private boolean left;
   private int aborted; // at least the jobs before this index
 
-  private HandlerCall(List<LeasedJob> jobs, CurrentTask task) {
-    this.task = task;
+  private HandlerCall(List<LeasedJob> jobs) {
     this.jobs = jobs;
   }
 
   /** Registers a call in this thread, and interrupts it at once if its jobs are already aborted. */
-  static HandlerCall enter(Worker worker, List<LeasedJob> jobs) {
-    List<RawJob> raw =
-        jobs.size() == 1 ? List.of(jobs.get(0).raw) : jobs.stream().map(job -> job.raw).toList();
-    HandlerCall call = new HandlerCall(jobs, CurrentTask.beginHandler(worker, raw));
+  static HandlerCall enter(List<LeasedJob> jobs) {
+    HandlerCall call = new HandlerCall(jobs);
     for (LeasedJob job : jobs) {
       job.call = call;
     }
@@ -68,7 +61,6 @@ final class HandlerCall {
    */
   synchronized void leave() {
     left = true;
-    task.end();
     if (Thread.currentThread().isInterrupted()) { // clearing is slow in a virtual thread
       Thread.interrupted();
     }

@@ -3,6 +3,7 @@ package io.miniredis.client.internal.worker;
 import io.miniredis.client.Worker;
 import io.miniredis.client.internal.CurrentTask;
 import io.miniredis.client.internal.ErrorText;
+import io.miniredis.client.internal.RawJob;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -55,13 +56,12 @@ final class JobRunner {
   }
 
   void runJobs() {
-    CurrentTask task = CurrentTask.beginHandler(worker, List.of());
-    try {
-      for (List<LeasedJob> batch = next(List.of()); !batch.isEmpty(); batch = next(batch)) {
-        run(batch);
-      }
-    } finally {
-      task.end();
+    CurrentTask.handler(worker, List.of()).run(this::runBatches);
+  }
+
+  private void runBatches() {
+    for (List<LeasedJob> batch = next(List.of()); !batch.isEmpty(); batch = next(batch)) {
+      run(batch);
     }
   }
 
@@ -123,7 +123,15 @@ final class JobRunner {
     if (options.batchSize() > 1) {
       options.listener().batchStarted(jobs);
     }
-    HandlerCall call = HandlerCall.enter(worker, jobs);
+    List<RawJob> raw =
+        jobs.size() == 1
+            ? List.of(jobs.getFirst().raw)
+            : jobs.stream().map(job -> job.raw).toList();
+    return CurrentTask.handler(worker, raw).call(() -> callHandler(jobs));
+  }
+
+  private @Nullable Throwable callHandler(List<LeasedJob> jobs) {
+    HandlerCall call = HandlerCall.enter(jobs);
     Throwable failure = null;
     try {
       interceptors.run(jobs, body);

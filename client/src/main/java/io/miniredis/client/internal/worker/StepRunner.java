@@ -18,6 +18,7 @@ import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  */
 final class StepRunner {
-  record RunningStep(String name, InterruptWatch watch, CurrentTask task) {}
+  private record RunningStep(String name, InterruptWatch watch) {}
 
   /** The transient failure of a step, or its interruption by the handler. */
   private record Failure(String step, Throwable cause, boolean isInterruption) {
@@ -111,20 +112,38 @@ final class StepRunner {
     }
   }
 
+  /** Runs the body of the named step, or throws if no new step may begin. */
+  <T extends @Nullable Object> T call(String name, Supplier<T> body) {
+    return within(begin(name), body);
+  }
+
   /**
-   * Registers the named step as running, or throws if no new step may begin. The caller must call
-   * {@link #end} afterwards.
+   * Runs a step that only stores a cursor (checkpoint). Unlike {@link #call}, it is allowed even if
+   * another thread has suspended the delivery, since the work is already done.
    */
-  synchronized RunningStep begin(String name) {
+  void runStore(String name, Runnable body) {
+    this.<@Nullable Void>within(
+        beginStore(name),
+        () -> {
+          body.run();
+          return null;
+        });
+  }
+
+  private <T extends @Nullable Object> T within(RunningStep step, Supplier<T> body) {
+    try {
+      return CurrentTask.step(worker, job.raw).call(body::get);
+    } finally {
+      end(step);
+    }
+  }
+
+  private synchronized RunningStep begin(String name) {
     checkOpen();
     return register(name);
   }
 
-  /**
-   * Begins a step that only stores a cursor (checkpoint). Unlike {@link #begin}, it is allowed even
-   * if another thread has suspended the delivery, since the work is already done.
-   */
-  synchronized RunningStep beginStore(String name) {
+  private synchronized RunningStep beginStore(String name) {
     if (handlerEnded || failure != null || !isSuspendedByAnotherThread()) {
       checkOpen();
     }
@@ -132,19 +151,17 @@ final class StepRunner {
   }
 
   private RunningStep register(String name) {
-    RunningStep step =
-        new RunningStep(name, new InterruptWatch(), CurrentTask.beginStep(worker, job.raw));
+    RunningStep step = new RunningStep(name, new InterruptWatch());
     running.add(step);
     return step;
   }
 
-  synchronized void end(RunningStep step) {
+  private synchronized void end(RunningStep step) {
     // A handler that has cancelled this step's task never sees the outcome, even if it is stored.
     if (!CurrentTask.runs(CurrentTask.Kind.HANDLER, job.raw)) {
       failIfInterrupted(step);
     }
     step.watch.stop();
-    step.task.end();
     running.remove(step);
     if (handlerEnded && running.isEmpty()) {
       allStored.complete(null);
