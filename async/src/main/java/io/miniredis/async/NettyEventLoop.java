@@ -45,8 +45,8 @@ final class NettyEventLoop extends AbstractScheduledEventExecutor implements IoE
   }
 
   /**
-   * Waits briefly for a selector, once in a JVM. After JDK 21, a virtual thread's first such wait
-   * starts the JDK's poller, which is broken for good if no file descriptor is free at that moment.
+   * Waits briefly for a selector, once in a JVM. A virtual thread's first such wait starts the
+   * JDK's poller, which is broken for good if no file descriptor is free at that moment.
    */
   private static void startJdkPoller() {
     if (!jdkPollerStarted && Thread.currentThread().isVirtual()) {

@@ -44,11 +44,9 @@
  *   <li>Do not await while you hold a lock of Java ({@code synchronized}, a {@code ReentrantLock},
  *       {@code computeIfAbsent} of a concurrent map): the next coroutine that wants it stops the
  *       loop, which logs the stack of that coroutine. Between awaits no lock is needed; across one,
- *       use a {@link Lock}. On a JDK before 24, {@code synchronized} also pins a carrier thread.
+ *       use a {@link Lock}.
  *   <li>Virtual threads that only calculate keep the processors from every loop: use {@link
  *       io.miniredis.async.Async#cpuPool()}. The loop logs a warning when that happens.
- *   <li>On JDK 21, a loop that waits for sockets holds a carrier thread, so at most 256 such loops
- *       run at a time. JDK 25 has no such limit.
  *   <li>{@link Thread#interrupt()} does not end an await; {@link io.miniredis.async.Task#cancel()}
  *       does.
  * </ul>

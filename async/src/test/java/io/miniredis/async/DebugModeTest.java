@@ -64,7 +64,7 @@ class DebugModeTest {
     }
   }
 
-  /** Needs a JVM of its own: before JDK 24, it pins two carrier threads forever. */
+  /** Needs a JVM of its own: its loop never ends. */
   static final class Deadlock {
     private Deadlock() {}
 

@@ -89,9 +89,9 @@ public interface WorkerBuilder<T> {
   WorkerBuilder<T> grace(Duration grace);
 
   /**
-   * Sets whether handlers run on virtual threads, from Java 21 on; by default they run on a pool of
-   * platform threads. Virtual threads suit a concurrency of thousands. But they are not preempted:
-   * handlers that calculate hold up all other virtual threads of the JVM.
+   * Sets whether handlers run on virtual threads; by default they run on a pool of platform
+   * threads. Virtual threads suit a concurrency of thousands. But they are not preempted: handlers
+   * that calculate hold up all other virtual threads of the JVM.
    */
   WorkerBuilder<T> virtualThreads(boolean virtual);
 

@@ -330,10 +330,9 @@ class QueueTest {
     assertThat(queue.getBatchNowait(10)).hasSize(1);
   }
 
-  /** The threads of Java 17 are those of the platform, which take long to start. */
   @Test
   void manyThreadsWaitOnOneConnectionAndAreAllServed() throws Exception {
-    int thousands = Runtime.version().feature() >= 21 ? 10 : 1;
+    int thousands = 10;
     Set<String> got = ConcurrentHashMap.newKeySet();
     List<Thread> threads = new ArrayList<>();
     for (int i = 0; i < thousands * 1000; i++) {

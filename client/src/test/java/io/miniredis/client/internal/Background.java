@@ -2,9 +2,9 @@ package io.miniredis.client.internal;
 
 import java.util.concurrent.ThreadFactory;
 
-/** The threads of tests, which are virtual where the JVM has them. */
+/** The virtual threads of tests. */
 public final class Background {
-  public static final ThreadFactory THREADS = Threads.virtual("test-");
+  public static final ThreadFactory THREADS = Thread.ofVirtual().name("test-", 0).factory();
 
   private Background() {}
 

@@ -2,16 +2,27 @@ package io.miniredis.client.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.concurrent.ThreadFactory;
 import org.junit.jupiter.api.Test;
 
 class ThreadsTest {
   @Test
-  void threadsAreVirtualWhereTheJvmHasThem() {
-    Thread thread = Threads.virtual("worker-").newThread(() -> {});
+  void platformThreadsAreNumberedDaemonsWithTheClassLoaderOfTheFactorysCreator() {
+    Thread current = Thread.currentThread();
+    ClassLoader before = current.getContextClassLoader();
+    ClassLoader application = new ClassLoader(before) {};
+    current.setContextClassLoader(application);
+    ThreadFactory factory;
+    try {
+      factory = Threads.platform("worker-");
+    } finally {
+      current.setContextClassLoader(before);
+    }
 
-    assertThat(thread.getClass().getSimpleName())
-        .isEqualTo(Runtime.version().feature() >= 21 ? "VirtualThread" : "Thread");
+    Thread thread = factory.newThread(() -> {});
+
     assertThat(thread.getName()).isEqualTo("worker-0");
     assertThat(thread.isDaemon()).isTrue();
+    assertThat(thread.getContextClassLoader()).isSameAs(application);
   }
 }

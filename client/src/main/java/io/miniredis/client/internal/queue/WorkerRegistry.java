@@ -81,8 +81,8 @@ public final class WorkerRegistry {
   }
 
   public ThreadStarter threads(boolean virtual) {
-    if (virtual && Threads.hasVirtual()) {
-      ThreadFactory factory = Threads.virtual(THREAD_PREFIX);
+    if (virtual) {
+      ThreadFactory factory = Thread.ofVirtual().name(THREAD_PREFIX, 0).factory();
       return task -> startOn(each -> factory.newThread(each).start(), task);
     }
     return task -> startOn(platformThreads, task);
