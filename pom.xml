@@ -419,7 +419,7 @@
               <configuration>
                 <includeScope>runtime</includeScope>
                 <excludeGroupIds>io.miniredis,${licenses.unbundled}</excludeGroupIds>
-                <includes>META-INF/LICENSE*,META-INF/NOTICE*,META-INF/resources/webjars/*/*/LICENSE</includes>
+                <includes>META-INF/*LICENSE*,META-INF/*NOTICE*,META-INF/resources/webjars/*/*/LICENSE</includes>
                 <outputDirectory>${licenses.directory}</outputDirectory>
                 <useSubDirectoryPerArtifact>true</useSubDirectoryPerArtifact>
                 <stripVersion>true</stripVersion>

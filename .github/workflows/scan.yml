@@ -20,7 +20,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        # The runnable jar has all libraries that the embedded jar and the async library bundle.
+        # The runnable jar has all libraries that the embedded jar, the console and the async library bundle.
         # The consumer is a user's project with the queue client, outside our dependency management.
         module: [distribution/standalone, distribution/rehearsal/consumer]
     steps:

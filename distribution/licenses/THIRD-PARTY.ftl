@@ -6,9 +6,9 @@
 Third-party software in this distribution of Mini-Redis
 
 Mini-Redis is licensed under the Apache License, Version 2.0, whose text is the file LICENSE.
-It contains all or parts of the libraries below. In mini-redis-embedded and mini-redis-async, their
-packages are renamed; their code is otherwise unchanged. The license and notice files of a library are
-in the folder with its name, beside this file. If it has no such folder, they follow the list.
+It contains all or parts of the libraries below. The packages of some are renamed; their code is
+otherwise unchanged. The license and notice files of a library are in the folder with its name, beside
+this file. If it has no such folder, they follow the list.
 
 <#assign names = []>
 <#list dependencyMap as entry>

@@ -35,6 +35,14 @@
       <groupId>io.miniredis</groupId>
       <artifactId>mini-redis-console</artifactId>
     </dependency>
+    <!-- The console's jar contains it. It is named here for the list of licences and the SBOM. -->
+    <dependency>
+      <groupId>tools.jackson.core</groupId>
+      <artifactId>jackson-core</artifactId>
+      <version>${jackson3.version}</version>
+      <scope>runtime</scope>
+      <optional>${bundled.optional}</optional>
+    </dependency>
     <dependency>
       <groupId>io.miniredis</groupId>
       <artifactId>mini-redis-stack</artifactId>
@@ -97,6 +105,11 @@
             <configuration>
               <outputFile>${project.build.directory}/mini-redis.jar</outputFile>
               <createDependencyReducedPom>false</createDependencyReducedPom>
+              <artifactSet>
+                <excludes>
+                  <exclude>tools.jackson.core:jackson-core</exclude>
+                </excludes>
+              </artifactSet>
               <filters>
                 <filter>
                   <artifact>*:*</artifact>
@@ -117,6 +130,14 @@
                     <!-- For native-image builds only. -->
                     <exclude>META-INF/native-image/**</exclude>
                     <exclude>**/module-info.class</exclude>
+                  </excludes>
+                </filter>
+                <!-- This jar has its own, for all libraries. -->
+                <filter>
+                  <artifact>io.miniredis:mini-redis-console</artifact>
+                  <excludes>
+                    <exclude>META-INF/licenses/**</exclude>
+                    <exclude>META-INF/sbom/**</exclude>
                   </excludes>
                 </filter>
                 <!-- The console serves a few files of its WebJars. -->

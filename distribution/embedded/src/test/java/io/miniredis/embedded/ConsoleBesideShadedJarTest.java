@@ -24,6 +24,16 @@ class ConsoleBesideShadedJarTest {
 
   @Test
   @Tag("slow")
+  void itsOwnJacksonIsLoadedByTheFirstCallOfItsApi() throws Exception {
+    String console = "slf4j-|webjars|extensions.console|mini-redis-console";
+    String log = ChildJvm.runWith(console, JDK, List.of("-verbose:class"), ConsoleProgram.class);
+
+    assertThat(log.indexOf("io.miniredis.console.shaded.jackson."))
+        .isGreaterThan(log.indexOf("lib/uplot.js 200"));
+  }
+
+  @Test
+  @Tag("slow")
   void withoutItTheErrorNamesTheArtifact() throws Exception {
     assertThat(ChildJvm.run(List.of(), ConsoleProgram.class))
         .contains("needs io.miniredis:mini-redis-console");

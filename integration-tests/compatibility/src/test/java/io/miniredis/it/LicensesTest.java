@@ -25,7 +25,7 @@ class LicensesTest {
   private static final String LICENSES = "META-INF/licenses/";
   private static final String LIST = LICENSES + "THIRD-PARTY.txt";
   private static final Pattern LIBRARY = Pattern.compile("(?m)^(\\S+):(\\S+):(\\S+) \\(.+\\)$");
-  private static final Pattern LEGAL_FILE = Pattern.compile("(.*/)?(LICENSE|NOTICE)(\\.\\w+)?");
+  private static final Pattern LEGAL_FILE = Pattern.compile("(.*[/-])?(LICENSE|NOTICE)(\\.\\w+)?");
 
   private record Library(String group, String artifact, String version) {
     /** Its jars in Maven's local repository: one, or one for each platform. */
@@ -44,6 +44,7 @@ class LicensesTest {
     return Stream.of(
             "distribution/standalone/target/mini-redis.jar",
             "distribution/embedded/target/mini-redis-embedded-" + version + ".jar",
+            "extensions/console/target/mini-redis-console-" + version + ".jar",
             "async/target/mini-redis-async-" + version + ".jar")
         .map(Path.of(System.getProperty("mini-redis.root"))::resolve);
   }
@@ -67,7 +68,7 @@ class LicensesTest {
     List<String> foreign =
         entries(jar).stream()
             .filter(name -> name.matches(".*\\.(class|so|js|css)"))
-            .map(name -> name.replaceFirst(".*io/miniredis/(async/)?shaded/", ""))
+            .map(name -> name.replaceFirst(".*io/miniredis/(async/|console/)?shaded/", ""))
             .filter(name -> !name.startsWith("io/miniredis/") && !name.equals("module-info.class"))
             .toList();
     assertThat(foreign).isNotEmpty().filteredOn(name -> !listed.contains(name)).isEmpty();

@@ -4,13 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.miniredis.server.engine.clock.Ticker;
 import io.miniredis.server.http.HttpExchange;
-import java.io.BufferedWriter;
+import java.io.BufferedOutputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.io.OutputStreamWriter;
-import java.io.StringWriter;
-import java.io.Writer;
 import java.net.InetSocketAddress;
 import java.util.Map;
 import java.util.Objects;
@@ -29,7 +26,7 @@ public final class Exchange {
 
   private static final int MAX_DISCARDED_BYTES = 64 << 20;
   private static final int PIECE_BYTES = 2048;
-  private static final int COPIES_WHILE_PARSED = 5; // the bytes, their text, a growing string
+  private static final int COPIES_WHILE_PARSED = 5; // bytes, chars (two), a builder, a string
   private static final int COPIES_AFTERWARDS = 3; // the values, and the commands that have them
   private static final int BYTES_PER_VALUE = 64;
 
@@ -122,10 +119,10 @@ public final class Exchange {
     return true;
   }
 
-  private String takeBody() {
-    String text = body.toString(UTF_8);
+  private byte[] takeBody() {
+    byte[] bytes = body.toByteArray();
     body = new ByteArrayOutputStream();
-    return text;
+    return bytes;
   }
 
   /** Runs a check after each event or heartbeat of a stream. Its refusal ends the stream. */
@@ -142,12 +139,12 @@ public final class Exchange {
       throw new Refusal(413, "The request is larger than " + maxBytes + " bytes.");
     }
     long copy = memory.sizeOf(body.size());
-    long values = (long) BYTES_PER_VALUE * Math.min(body.size() / 3, JsonReader.MAX_VALUES);
+    long values = (long) BYTES_PER_VALUE * Math.min(body.size() / 3, Json.MAX_TOKENS);
     bodyMemory.resize(COPIES_WHILE_PARSED * copy + values);
-    Object json = JsonReader.parse(takeBody());
+    Object json = Json.read(takeBody());
     // What the estimate leaves over has room for the replies of a bulk action, which is therefore
     // refused here, and not after its first changes.
-    bodyMemory.resize(COPIES_AFTERWARDS * copy + BYTES_PER_VALUE * JsonReader.countValues(json));
+    bodyMemory.resize(COPIES_AFTERWARDS * copy + BYTES_PER_VALUE * Json.countValues(json));
     return Parameters.of(json);
   }
 
@@ -170,9 +167,9 @@ public final class Exchange {
     if (stream != null) {
       write(event, "\n");
     } else {
-      StringWriter json = new StringWriter();
-      JsonWriter.write(event, json);
-      send(refusal.status(), "application/json", json.toString().getBytes(UTF_8));
+      ByteArrayOutputStream json = new ByteArrayOutputStream();
+      Json.write(event, json);
+      send(refusal.status(), "application/json", json.toByteArray());
       if (authenticated) {
         discardBody();
       }
@@ -244,11 +241,12 @@ public final class Exchange {
 
   /** Writes in pieces, since JSON takes six bytes for each control character of a binary value. */
   private void write(@Nullable Object value, String end) throws IOException {
-    Writer out = new BufferedWriter(new OutputStreamWriter(Objects.requireNonNull(stream), UTF_8));
+    OutputStream out = new BufferedOutputStream(Objects.requireNonNull(stream));
     if (value != null) {
-      JsonWriter.write(value, out);
+      Json.write(value, out);
     }
-    out.append(end).flush();
+    out.write(end.getBytes(UTF_8));
+    out.flush();
     lastWrite = ticker.nanos();
     threads.progress();
   }
