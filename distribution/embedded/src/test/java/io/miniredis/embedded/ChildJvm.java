@@ -20,8 +20,7 @@ final class ChildJvm {
   }
 
   /** As {@link #run}, with those entries of this JVM's class path in which a pattern is found. */
-  static String runWith(
-      String pattern, List<String> flags, Class<?> program, String... args) {
+  static String runWith(String pattern, List<String> flags, Class<?> program, String... args) {
     String libraries =
         Arrays.stream(Launcher.CLASS_PATH.split(File.pathSeparator))
             .filter(Pattern.compile(pattern).asPredicate())

@@ -18,7 +18,8 @@ final class CommandsProgram {
             .set("dir", System.getProperty("directory"))
             .set("appendonly", "yes")
             .heapLimits(
-                HeapLimits.ofEmbedded(30 << 20).within(Long.getLong("container") << 20, "the limit"));
+                HeapLimits.ofEmbedded(30 << 20)
+                    .within(Long.getLong("container") << 20, "the limit"));
     try (Server server = Server.start(options.copyForEmbedding());
         TestClient client = new TestClient(server.port())) {
       for (String command : commands) {

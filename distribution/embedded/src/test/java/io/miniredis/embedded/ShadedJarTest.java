@@ -231,7 +231,8 @@ class ShadedJarTest {
   @Test
   void aReaderOfStreamsFindsTheManifest() throws IOException {
     try (JarInputStream jar = new JarInputStream(Files.newInputStream(JAR))) {
-      assertThat(jar.getManifest().getMainAttributes().getValue("Implementation-Title")).isEqualTo("Mini-Redis");
+      assertThat(jar.getManifest().getMainAttributes().getValue("Implementation-Title"))
+          .isEqualTo("Mini-Redis");
     }
   }
 
