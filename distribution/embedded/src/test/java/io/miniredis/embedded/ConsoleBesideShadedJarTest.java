@@ -26,7 +26,7 @@ class ConsoleBesideShadedJarTest {
   @Tag("slow")
   void itsOwnJacksonIsLoadedByTheFirstCallOfItsApi() throws Exception {
     String console = "slf4j-|webjars|extensions.console|mini-redis-console";
-    String log = ChildJvm.runWith(console, JDK, List.of("-verbose:class"), ConsoleProgram.class);
+    String log = ChildJvm.runWith(console, List.of("-verbose:class"), ConsoleProgram.class);
 
     assertThat(log.indexOf("io.miniredis.console.shaded.jackson."))
         .isGreaterThan(log.indexOf("lib/uplot.js 200"));
