@@ -21,11 +21,11 @@
     <!-- LangChain4j writes the numbers of a query in the default locale. -->
     <hostile-locale.flags />
 
-    <!-- Redis OM and LangChain4j are built on Jedis 7. -->
+    <!-- Held back: Redis OM and LangChain4j are built on Jedis 7. -->
     <jedis7.version>7.5.3</jedis7.version>
     <redis-om.version>2.0.7</redis-om.version>
-    <!-- With Spring Data Redis 4.1, saveAll of Redis OM finds no Jedis connection. -->
-    <redis-om-spring-boot.version>4.0.0</redis-om-spring-boot.version>
+    <!-- Held back: with Spring Data Redis 4.1, saveAll of Redis OM finds no Jedis connection, and with 4.2 it does not start. -->
+    <redis-om-spring-boot.version>4.0.11</redis-om-spring-boot.version>
     <langchain4j-redis.version>1.13.0-beta23</langchain4j-redis.version>
   </properties>
 
