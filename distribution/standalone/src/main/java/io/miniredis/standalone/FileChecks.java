@@ -2,7 +2,7 @@ package io.miniredis.standalone;
 
 import io.miniredis.server.engine.CommandTable;
 import io.miniredis.server.persistence.AofCheck;
-import io.miniredis.server.persistence.RdbCheck;
+import io.miniredis.server.persistence.snapshot.RdbCheck;
 import io.miniredis.server.wiring.AllCommands;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -5,7 +5,7 @@ import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.config.type.FileErrors;
 import io.miniredis.server.engine.memory.HeapLimits;
 import io.miniredis.server.engine.stats.MiniRedisVersion;
-import io.miniredis.server.persistence.TemporarySnapshots;
+import io.miniredis.server.persistence.snapshot.TemporarySnapshots;
 import io.miniredis.server.wiring.Server;
 import io.miniredis.server.wiring.StartOptions;
 import io.miniredis.standalone.logging.ServerLoggerFactory;

@@ -6,6 +6,7 @@ import io.miniredis.server.persistence.aof.AofFileCheck;
 import io.miniredis.server.persistence.aof.AofTail;
 import io.miniredis.server.persistence.disk.DataFiles;
 import io.miniredis.server.persistence.disk.Disk;
+import io.miniredis.server.persistence.snapshot.RdbCheck;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

@@ -10,6 +10,7 @@ import io.miniredis.server.persistence.backup.BackupManifest.Origin;
 import io.miniredis.server.persistence.backup.BackupWriter;
 import io.miniredis.server.persistence.backup.StoredBackup;
 import io.miniredis.server.persistence.disk.Disk;
+import io.miniredis.server.persistence.snapshot.SnapshotFile;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.LinkedHashMap;

@@ -11,6 +11,8 @@ import io.miniredis.server.engine.keyspace.Shards;
 import io.miniredis.server.persistence.aof.AofImport;
 import io.miniredis.server.persistence.disk.Disk;
 import io.miniredis.server.persistence.rdb.RdbHeader;
+import io.miniredis.server.persistence.snapshot.FunctionStore;
+import io.miniredis.server.persistence.snapshot.RdbLoader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

@@ -4,6 +4,7 @@ import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.Engine;
 import io.miniredis.server.engine.client.Session;
 import io.miniredis.server.engine.keyspace.Shards;
+import io.miniredis.server.persistence.snapshot.FunctionStore;
 import java.io.IOException;
 import java.util.Map;
 import org.slf4j.Logger;

@@ -2,7 +2,11 @@ package io.miniredis.server.persistence;
 
 import io.miniredis.server.engine.Engine;
 import io.miniredis.server.persistence.digest.DigestSnapshot;
+import io.miniredis.server.persistence.disk.ChannelAppender;
 import io.miniredis.server.persistence.disk.Disk;
+import io.miniredis.server.persistence.snapshot.FunctionStore;
+import io.miniredis.server.persistence.snapshot.RdbLoader;
+import io.miniredis.server.persistence.snapshot.SnapshotFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SeekableByteChannel;

@@ -1,7 +1,6 @@
 package io.miniredis.server.persistence;
 
 import io.miniredis.server.engine.Engine;
-import io.miniredis.server.persistence.DataDirectory.Source;
 import io.miniredis.server.persistence.aof.AofImport;
 import io.miniredis.server.persistence.aof.AppendOnlyFile;
 import io.miniredis.server.persistence.aof.StoredAof;
@@ -10,6 +9,9 @@ import io.miniredis.server.persistence.backup.PendingRestore;
 import io.miniredis.server.persistence.disk.DataException;
 import io.miniredis.server.persistence.disk.Disk;
 import io.miniredis.server.persistence.disk.LoadLimit;
+import io.miniredis.server.persistence.snapshot.RdbLoader;
+import io.miniredis.server.persistence.start.DataDirectory;
+import io.miniredis.server.persistence.start.DataDirectory.Source;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SeekableByteChannel;

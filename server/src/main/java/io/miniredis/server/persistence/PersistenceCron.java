@@ -4,6 +4,7 @@ import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.config.type.SavePoint;
 import io.miniredis.server.engine.Engine;
 import io.miniredis.server.persistence.aof.AppendOnlyFile;
+import io.miniredis.server.persistence.start.DataVersions;
 import io.miniredis.server.settings.ConfigException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -3,6 +3,7 @@ package io.miniredis.server.persistence;
 import io.miniredis.server.config.type.SavePoint;
 import io.miniredis.server.engine.clock.Clock;
 import io.miniredis.server.persistence.aof.AppendOnlyFile;
+import io.miniredis.server.persistence.snapshot.RdbLoader;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -2,11 +2,11 @@ package io.miniredis.server.scripting;
 
 import io.miniredis.lua.LuaString;
 import io.miniredis.server.engine.spec.CommandError;
-import io.miniredis.server.persistence.FunctionStore;
 import io.miniredis.server.persistence.rdb.DumpPayload;
 import io.miniredis.server.persistence.rdb.RdbInput;
 import io.miniredis.server.persistence.rdb.RdbOpcodes;
 import io.miniredis.server.persistence.rdb.RdbOutput;
+import io.miniredis.server.persistence.snapshot.FunctionStore;
 import io.miniredis.server.value.bytes.Slice;
 import java.io.IOException;
 import java.util.ArrayList;

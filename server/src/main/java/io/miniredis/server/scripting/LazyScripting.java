@@ -2,7 +2,7 @@ package io.miniredis.server.scripting;
 
 import io.miniredis.server.engine.Engine;
 import io.miniredis.server.engine.spec.CommandError;
-import io.miniredis.server.persistence.FunctionStore;
+import io.miniredis.server.persistence.snapshot.FunctionStore;
 import io.miniredis.server.value.bytes.Slice;
 import java.io.IOException;
 import java.util.List;

@@ -7,8 +7,8 @@ import io.miniredis.server.engine.Engine;
 import io.miniredis.server.engine.keyspace.ServerConditions;
 import io.miniredis.server.persistence.AofReplacement;
 import io.miniredis.server.persistence.DataReplacer;
-import io.miniredis.server.persistence.DatasetImage;
 import io.miniredis.server.persistence.Persistence;
+import io.miniredis.server.persistence.snapshot.DatasetImage;
 import io.miniredis.server.replication.Replication;
 import io.miniredis.server.scripting.LazyScripting;
 

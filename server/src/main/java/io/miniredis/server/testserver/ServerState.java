@@ -6,7 +6,7 @@ import io.miniredis.server.config.table.Setting;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.engine.Engine;
 import io.miniredis.server.engine.blocking.EndlessWait;
-import io.miniredis.server.persistence.DatasetImage;
+import io.miniredis.server.persistence.snapshot.DatasetImage;
 import io.miniredis.server.scripting.LazyScripting;
 import io.miniredis.server.settings.ConfigException;
 import java.util.List;

@@ -6,6 +6,7 @@ import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.engine.Engine;
 import io.miniredis.server.engine.LocalEngine;
 import io.miniredis.server.persistence.aof.AppendOnlyFile;
+import io.miniredis.server.persistence.snapshot.FunctionStore;
 import io.miniredis.server.testing.TestLogs;
 import io.miniredis.server.testing.TestServer;
 import io.miniredis.testkit.Await;

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.miniredis.server.engine.LocalEngine;
+import io.miniredis.server.persistence.snapshot.DatasetImage;
+import io.miniredis.server.persistence.snapshot.FunctionStore;
 import io.miniredis.server.testing.TestLogs;
 import io.miniredis.server.testserver.EngineReset;
 import io.miniredis.testkit.Await;

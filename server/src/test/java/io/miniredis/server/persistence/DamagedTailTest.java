@@ -10,6 +10,7 @@ import io.miniredis.server.persistence.aof.AppendOnlyFile;
 import io.miniredis.server.persistence.disk.ByteBufferChannel;
 import io.miniredis.server.persistence.disk.DataException;
 import io.miniredis.server.persistence.disk.Disk;
+import io.miniredis.server.persistence.snapshot.FunctionStore;
 import io.miniredis.server.testing.TestLogs;
 import io.miniredis.testkit.TestClient;
 import java.io.IOException;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.miniredis.server.MiniRedis;
 import io.miniredis.server.engine.clock.ManualClock;
+import io.miniredis.server.persistence.snapshot.RdbCheck;
 import io.miniredis.server.testing.TestServer;
 import io.miniredis.testkit.TestClient;
 import java.io.IOException;

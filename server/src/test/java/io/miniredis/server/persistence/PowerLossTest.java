@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.miniredis.server.engine.LocalEngine;
 import io.miniredis.server.engine.changelog.Durability.Need;
 import io.miniredis.server.persistence.aof.AppendOnlyFile;
+import io.miniredis.server.persistence.snapshot.FunctionStore;
 import io.miniredis.server.testing.TestLogs;
 import io.miniredis.testkit.Await;
 import io.miniredis.testkit.Sample;

@@ -8,6 +8,8 @@ import io.miniredis.server.engine.keyspace.SnapshotAbortedException;
 import io.miniredis.server.engine.memory.HeapLimits;
 import io.miniredis.server.engine.memory.MemoryBudget;
 import io.miniredis.server.persistence.disk.DiscardingAppender;
+import io.miniredis.server.persistence.snapshot.FunctionStore;
+import io.miniredis.server.persistence.snapshot.SnapshotFile;
 import io.miniredis.server.testing.TestLogs;
 import java.io.IOException;
 import java.nio.ByteBuffer;

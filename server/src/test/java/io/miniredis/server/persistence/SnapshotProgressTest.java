@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.server.engine.LocalEngine;
 import io.miniredis.server.persistence.disk.DiscardingAppender;
+import io.miniredis.server.persistence.snapshot.FunctionStore;
+import io.miniredis.server.persistence.snapshot.SnapshotFile;
 import java.nio.ByteBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;

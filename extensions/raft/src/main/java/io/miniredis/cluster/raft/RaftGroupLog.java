@@ -15,7 +15,6 @@ import io.miniredis.cluster.storage.WatchedDisk;
 import io.miniredis.server.cluster.dns.NodeResolver;
 import io.miniredis.server.cluster.spi.AppliedLog;
 import io.miniredis.server.cluster.spi.CommittedEntry;
-import io.miniredis.server.cluster.spi.DiskSpace;
 import io.miniredis.server.cluster.spi.GroupLog;
 import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.cluster.spi.StateMachine;
@@ -25,6 +24,7 @@ import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.config.type.FileErrors;
 import io.miniredis.server.engine.clock.BackgroundTasks;
+import io.miniredis.server.engine.space.DiskSpace;
 import io.miniredis.server.metrics.DurationHistogram;
 import io.miniredis.server.persistence.disk.Disk;
 import io.miniredis.server.persistence.disk.FencedDisk;
@@ -468,7 +468,7 @@ public final class RaftGroupLog implements GroupLog {
    * Runs a small file write, and runs it once more if it failed because a shutdown interrupted this
    * thread: the next startup depends on the file.
    */
-  private static void uninterruptibly(WatchedDisk.Change change) throws IOException {
+  private static void uninterruptibly(Disk.Change change) throws IOException {
     try {
       change.run();
     } catch (IOException e) {

@@ -1,8 +1,9 @@
 package io.miniredis.cluster.storage;
 
-import io.miniredis.server.cluster.spi.DiskSpace;
 import io.miniredis.server.config.type.FileErrors;
+import io.miniredis.server.engine.space.DiskSpace;
 import io.miniredis.server.persistence.disk.Disk;
+import io.miniredis.server.persistence.disk.DiskReserve;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

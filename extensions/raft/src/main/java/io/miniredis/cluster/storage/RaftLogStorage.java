@@ -13,7 +13,7 @@ import com.alipay.sofa.jraft.option.LogStorageOptions;
 import com.alipay.sofa.jraft.storage.LogStorage;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.WireFormat;
-import io.miniredis.server.cluster.spi.DiskSpace;
+import io.miniredis.server.engine.space.DiskSpace;
 import io.miniredis.server.persistence.disk.Disk;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -3,6 +3,7 @@ package io.miniredis.cluster.storage;
 import static java.util.Objects.requireNonNull;
 
 import io.miniredis.server.persistence.disk.Disk;
+import io.miniredis.server.persistence.disk.DiskReserve;
 import io.miniredis.server.persistence.disk.Prewriter;
 import java.io.Closeable;
 import java.io.IOException;

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.miniredis.server.metrics.DurationHistogram;
 import io.miniredis.server.persistence.disk.Disk;
+import io.miniredis.server.persistence.disk.DiskReserve;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -29,11 +30,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class WatchedDisk implements Disk {
   private static final long MAX_STEP_MILLIS = 200;
-
-  /** A file operation that takes little time on a healthy disk. */
-  public interface Change {
-    void run() throws IOException;
-  }
 
   /**
    * A file operation in progress. It is not a Java record, because two operations that began at the

@@ -4,10 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.search.SearchTestBase;
-import io.miniredis.server.persistence.RdbCheck;
 import io.miniredis.server.persistence.rdb.ModuleEncoder;
 import io.miniredis.server.persistence.rdb.RdbOutput;
 import io.miniredis.server.persistence.rdb.RdbWriter;
+import io.miniredis.server.persistence.snapshot.RdbCheck;
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.testkit.Await;
 import io.miniredis.testkit.FakeMaster;

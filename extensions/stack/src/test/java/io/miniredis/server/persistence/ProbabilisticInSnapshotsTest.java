@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.server.engine.LocalEngine;
 import io.miniredis.server.persistence.disk.Disk;
+import io.miniredis.server.persistence.snapshot.FunctionStore;
+import io.miniredis.server.persistence.snapshot.RdbLoader;
+import io.miniredis.server.persistence.snapshot.SnapshotFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

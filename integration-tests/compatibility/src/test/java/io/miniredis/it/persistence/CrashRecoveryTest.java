@@ -3,7 +3,7 @@ package io.miniredis.it.persistence;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.it.MiniRedisProcess;
-import io.miniredis.server.persistence.RdbCheck;
+import io.miniredis.server.persistence.snapshot.RdbCheck;
 import io.miniredis.testkit.Await;
 import io.miniredis.testkit.Sample;
 import java.io.IOException;

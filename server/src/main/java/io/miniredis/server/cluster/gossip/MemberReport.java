@@ -3,9 +3,9 @@ package io.miniredis.server.cluster.gossip;
 import io.miniredis.server.cluster.group.Alarm;
 import io.miniredis.server.cluster.rpc.WireReader;
 import io.miniredis.server.cluster.rpc.WireWriter;
-import io.miniredis.server.cluster.spi.DiskSpace;
 import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.cluster.topology.MemoryLimit;
+import io.miniredis.server.engine.space.DiskSpace;
 import java.util.List;
 
 /**

@@ -3,9 +3,10 @@ package io.miniredis.server.cluster.health;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
-import io.miniredis.server.cluster.spi.DiskSpace;
 import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.engine.memory.DiskQuota.Grant;
+import io.miniredis.server.engine.space.DiskRoom;
+import io.miniredis.server.engine.space.DiskSpace;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.ToLongFunction;

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.miniredis.protocol.ReplyWriter;
 import io.miniredis.server.engine.Call;
-import io.miniredis.server.persistence.KeyDump;
+import io.miniredis.server.persistence.snapshot.KeyDump;
 import io.miniredis.server.value.HeapMeter;
 import io.miniredis.server.value.table.PackedRecord;
 import java.nio.ByteBuffer;

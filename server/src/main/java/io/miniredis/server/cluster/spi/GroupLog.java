@@ -1,5 +1,6 @@
 package io.miniredis.server.cluster.spi;
 
+import io.miniredis.server.engine.space.DiskSpace;
 import io.miniredis.server.metrics.DurationHistogram;
 import java.io.IOException;
 import java.util.List;

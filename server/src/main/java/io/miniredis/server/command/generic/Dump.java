@@ -3,7 +3,7 @@ package io.miniredis.server.command.generic;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.Command;
 import io.miniredis.server.engine.spec.CommandSpec;
-import io.miniredis.server.persistence.KeyDump;
+import io.miniredis.server.persistence.snapshot.KeyDump;
 
 /**
  * Replies with the serialized value of a key, for RESTORE; nil if the key does not exist. Redis

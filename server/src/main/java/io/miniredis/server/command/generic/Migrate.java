@@ -27,7 +27,7 @@ import io.miniredis.server.engine.spec.OptionReader;
 import io.miniredis.server.outbound.RemoteServer;
 import io.miniredis.server.outbound.RespConnection;
 import io.miniredis.server.outbound.RespConnectionCache;
-import io.miniredis.server.persistence.KeyDump;
+import io.miniredis.server.persistence.snapshot.KeyDump;
 import io.miniredis.server.value.HeapMeter;
 import io.miniredis.server.value.table.PackedRecord;
 import java.net.InetAddress;

@@ -18,6 +18,11 @@ public interface Disk {
     return new FileDisk(/* ownerOnly= */ false, new LongAdder());
   }
 
+  /** A file operation that takes little time on a healthy disk. */
+  interface Change {
+    void run() throws IOException;
+  }
+
   /** A file open for appending. */
   interface Appender extends Closeable {
     /** Writes all bytes of the buffer. After a failure, its position is after the written ones. */

@@ -2,7 +2,7 @@ package io.miniredis.server.cluster.simulation;
 
 import io.miniredis.server.cluster.simulation.SimulatedGroup.Entry;
 import io.miniredis.server.cluster.simulation.SimulatedLog.Snapshot;
-import io.miniredis.server.cluster.spi.DiskSpace;
+import io.miniredis.server.engine.space.DiskSpace;
 
 /**
  * Models the space on a member's disk. As in the real log, the entries since the previous snapshot

@@ -1,0 +1,402 @@
+package io.miniredis.server.persistence.snapshot;
+
+import static java.util.Objects.requireNonNull;
+
+import io.miniredis.server.config.table.Settings;
+import io.miniredis.server.engine.Engine;
+import io.miniredis.server.engine.Extension;
+import io.miniredis.server.engine.ReadGate;
+import io.miniredis.server.engine.client.ClusterRouting;
+import io.miniredis.server.engine.keyspace.Dataset;
+import io.miniredis.server.engine.keyspace.Snapshot;
+import io.miniredis.server.engine.keyspace.SnapshotProgress;
+import io.miniredis.server.engine.memory.SnapshotLimiter;
+import io.miniredis.server.engine.stats.RedisVersion;
+import io.miniredis.server.persistence.aof.AppendOnlyFile;
+import io.miniredis.server.persistence.disk.Disk;
+import io.miniredis.server.persistence.disk.KeyDelay;
+import io.miniredis.server.persistence.rdb.Crc64;
+import io.miniredis.server.persistence.rdb.RdbOpcodes;
+import io.miniredis.server.persistence.rdb.RdbOutput;
+import io.miniredis.server.persistence.rdb.RdbWriter;
+import io.miniredis.server.value.Value;
+import io.miniredis.server.value.array.ArrayValue;
+import io.miniredis.server.value.bytes.ByteSource;
+import io.miniredis.server.value.bytes.Slice;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Writes a point-in-time snapshot while the server runs. */
+public final class SnapshotFile implements AppendOnlyFile.Base {
+  private static final Logger LOG = LoggerFactory.getLogger(SnapshotFile.class);
+  private static final long FORCED_BYTES = 32L << 20;
+  private static final int BUFFERS_PER_SHARE = 4;
+  private static final int MILLIS = 1000;
+  private static final int NONE = -1;
+
+  private final Engine engine;
+  private final boolean isBase;
+  private final boolean hasChecksum;
+  private final boolean compresses;
+  private final boolean syncsIncrementally;
+  private final Snapshot<SnapshotBuffer> snapshot;
+  private final SnapshotProgress progress;
+  private final RdbOutput out;
+  private final RdbWriter writer;
+
+  // the state at the snapshot's moment
+  private int version;
+  private List<byte[]> functions = List.of();
+  private Map<String, ByteSource> extensionData = Map.of();
+
+  private Map<String, Extension.DerivedData> derivedData = Map.of();
+  private long changes;
+
+  private volatile @Nullable String newerType; // of a value that needs Redis 8.8
+  private int streamDatabase = NONE;
+  private long dataVersion;
+  private long appendedBytes;
+  private boolean isOvertaken;
+  private @Nullable FileOwner owner; // of a single server's base
+  private String supersedes = "";
+  private boolean repeats;
+  private String group = "";
+  private int featureVersion; // of a snapshot for the Raft log
+  private long checksum;
+  private long unforced;
+  private int database = NONE;
+  private long keys;
+
+  private SnapshotFile(
+      Engine engine, FunctionStore functionStore, boolean isBase, Runnable moment) {
+    this.engine = engine;
+    this.isBase = isBase;
+    hasChecksum = engine.config().get(Settings.RDBCHECKSUM);
+    syncsIncrementally =
+        engine
+            .config()
+            .get(
+                isBase
+                    ? Settings.AOF_REWRITE_INCREMENTAL_FSYNC
+                    : Settings.RDB_SAVE_INCREMENTAL_FSYNC);
+    compresses = engine.config().get(Settings.RDBCOMPRESSION);
+    progress = engine.snapshotProgress();
+    long begin = engine.clock().nanos();
+    snapshot =
+        engine.snapshot(
+            isBase ? SnapshotLimiter.Kind.REWRITE : SnapshotLimiter.Kind.SAVE,
+            () ->
+                new SnapshotBuffer(
+                    engine.config(),
+                    engine.snapshotLimiter(),
+                    value -> newerType = describe(value)),
+            () -> {
+              version = version(engine.dataset());
+              this.functions = functionStore.sources();
+              extensionData = engine.extensions().save();
+              derivedData = engine.extensions().saveDerived();
+
+              changes = engine.changes();
+              ClusterRouting cluster = engine.cluster();
+              group = cluster == null ? "" : cluster.groupId();
+              featureVersion = cluster != null && isBase ? cluster.featureVersion() : 0;
+              dataVersion = engine.config().get(Settings.APPENDONLY) ? 0 : engine.clock().millis();
+              moment.run();
+            });
+    long took = engine.clock().nanos() - begin;
+    out = newOutput();
+    writer = new RdbWriter(out);
+    engine.slowCommandRecorder().took("fork", took);
+    progress.begins(isBase, allKeys(), took, snapshot.memory());
+  }
+
+  /**
+   * Creates an output whose buffers count as the snapshot's memory, and leave most of that free.
+   */
+  private RdbOutput newOutput() {
+    RdbOutput output = new RdbOutput(compresses, snapshot.memory()::add);
+    output.limitBuffer(engine.snapshotLimiter().share() / BUFFERS_PER_SHARE);
+    return output;
+  }
+
+  private static String describe(Value newer) {
+    return newer instanceof ArrayValue ? "arrays" : "streams that use IDMP or XNACK";
+  }
+
+  /** The oldest version of the format that has all expiries of the dataset. */
+  private static int version(Dataset dataset) {
+    if (dataset.hasExpiringMembers()) {
+      return RdbOpcodes.VERSION_OF_MEMBER_EXPIRY;
+    }
+    return dataset.hasExpiringElements() ? RdbOpcodes.VERSION_OF_FIELD_EXPIRY : RdbOpcodes.VERSION;
+  }
+
+  /**
+   * Begins a snapshot.
+   *
+   * @param isBase whether it is the base of an append-only file
+   * @param moment runs at the snapshot's moment, with all shards locked
+   */
+  public static SnapshotFile begin(
+      Engine engine, FunctionStore functionStore, boolean isBase, Runnable moment) {
+    return new SnapshotFile(engine, functionStore, isBase, moment);
+  }
+
+  /**
+   * Begins a snapshot for an operator or another server, as {@link #begin} does. It has every
+   * acknowledged write, and no write that its group may still discard. In a group this waits for
+   * other nodes, so the caller must not hold locks of shards there.
+   *
+   * @throws SnapshotRefusedException if the server is loading, or is not current in its group
+   */
+  public static SnapshotFile beginAsRead(
+      Engine engine, FunctionStore functionStore, Runnable moment) throws SnapshotRefusedException {
+    ReadGate gate = engine.readGate();
+    String refusal = gate.awaitCurrent();
+    if (refusal != null) {
+      throw new SnapshotRefusedException(refusal);
+    }
+    AtomicReference<CompletableFuture<@Nullable String>> confirmation = new AtomicReference<>();
+    SnapshotFile snapshot =
+        begin(
+            engine,
+            functionStore,
+            false,
+            () -> {
+              confirmation.set(gate.confirm());
+              moment.run();
+            });
+    refusal = requireNonNull(confirmation.get()).join();
+    if (refusal != null) {
+      snapshot.close();
+      throw new SnapshotRefusedException(refusal);
+    }
+    return snapshot;
+  }
+
+  /** The server's number of changes at the snapshot's moment. */
+  public long changes() {
+    return changes;
+  }
+
+  /** The number of keys written so far. */
+  public long keys() {
+    return keys;
+  }
+
+  /** Names the database that the replication stream continues in. */
+  public void streamDatabase(int number) {
+    streamDatabase = number;
+  }
+
+  /** Sets the {@linkplain DataVersions version} of the data. A member's is always the time. */
+  public void dataVersion(long number) {
+    if (group.isEmpty()) {
+      dataVersion = number;
+    }
+  }
+
+  /** Records how long the incremental files beside this snapshot are at least. */
+  public void appendedBytes(long bytes) {
+    appendedBytes = bytes;
+    isOvertaken = bytes > 0 && engine.changes() != changes;
+  }
+
+  /** Names the server whose base this is. */
+  public void owner(FileOwner server) {
+    owner = server;
+  }
+
+  /** Names the {@link KnownSnapshot} beside this base. */
+  public void supersedes(String fingerprint, boolean hasSameData) {
+    supersedes = fingerprint;
+    repeats = hasSameData;
+  }
+
+  /** Lets a running {@link #write} fail soon. */
+  public void cancel() {
+    snapshot.cancel();
+  }
+
+  /** Writes the snapshot. It is durable when this returns. */
+  @Override
+  public void write(Disk.Appender file) throws IOException {
+    ToFile target = new ToFile(file);
+    target.stream(head -> writeHead());
+    snapshot.write(target);
+    engine.snapshotLimiter().completed();
+    writer.writeEnd();
+    out.drain(target::add);
+    out.writeLongLe(hasChecksum ? checksum : 0);
+    out.drain(target::add);
+    file.force();
+    String reader = oldestReader();
+    if (reader != null) {
+      LOG.info("To load this snapshot elsewhere, {}", reader);
+    }
+  }
+
+  /** The Redis that the written file needs, and why; null if 7.0 knows all its Redis types. */
+  public @Nullable String oldestReader() {
+    if (version == RdbOpcodes.VERSION_OF_MEMBER_EXPIRY) {
+      return "use Redis 8.12 or newer: it has sets with expiring members";
+    }
+    if (newerType != null) {
+      return "use Redis 8.8 or newer: it has " + newerType;
+    }
+    return version == RdbOpcodes.VERSION_OF_FIELD_EXPIRY
+        ? "use Redis 7.4 or newer: it has hashes with expiring fields"
+        : null;
+  }
+
+  /** Writes the serialized keys to the file, in the order in which they arrive. */
+  private final class ToFile implements Snapshot.Sink<SnapshotBuffer> {
+    private final Disk.Appender file;
+    private final KeyDelay delay =
+        new KeyDelay(engine.config(), Settings.RDB_KEY_SAVE_DELAY, snapshot::isCancelled);
+
+    ToFile(Disk.Appender file) {
+      this.file = file;
+    }
+
+    @Override
+    public void write(int number, SnapshotBuffer images) throws IOException {
+      begin(number, images.takeKeys());
+      RdbOutput bytes = images.output();
+      if (bytes.borrowedBytes() == 0) {
+        bytes.drain(this::add);
+      } else {
+        stream(bytes::encodeInto, bytes.borrowedBytes());
+      }
+      force(file);
+    }
+
+    @Override
+    public void write(int number, Snapshot.Large shared) throws IOException {
+      begin(number, 1);
+      SharedValueImage image = (SharedValueImage) shared;
+      stream(image::write, image.bytes());
+    }
+
+    /** Writes data that keeps the given bytes of the keyspace alive while it is encoded. */
+    private void stream(Consumer<RdbOutput> encoding, long bytes) throws IOException {
+      if (bytes > engine.snapshotLimiter().share()) {
+        new EncoderThread(encoding, newOutput(), engine.tasks())
+            .writeTo(this::addAndForce, snapshot.memory());
+      } else {
+        stream(encoding);
+      }
+    }
+
+    void stream(Consumer<RdbOutput> encoding) throws IOException {
+      out.overflow(this::addAndForce);
+      try {
+        encoding.accept(out);
+      } catch (UncheckedIOException e) {
+        throw e.getCause();
+      } finally {
+        out.overflow(null);
+      }
+      out.drain(this::add);
+    }
+
+    private void addAndForce(byte[] bytes, int length) throws IOException {
+      snapshot.memory().checkRunning();
+      add(bytes, length);
+      force(file);
+    }
+
+    private void begin(int number, long more) throws IOException {
+      if (more > 0 && number != database) {
+        database = number;
+        writer.writeDatabase(number, snapshot.keys(number), snapshot.expiring(number));
+        out.drain(this::add);
+      }
+      for (long i = 0; i < more; i++) {
+        delay.sleep(++keys);
+        engine.snapshotLimiter().progressed();
+      }
+      progress.at(keys);
+    }
+
+    private void add(byte[] bytes, int length) throws IOException {
+      unforced += length;
+      file.write(ByteBuffer.wrap(bytes, 0, length));
+      engine.snapshotLimiter().progressed();
+      checksum = hasChecksum ? Crc64.update(checksum, bytes, 0, length) : checksum;
+    }
+  }
+
+  private void writeHead() {
+    writer.writeHead(version);
+    writer.writeAux("redis-ver", RedisVersion.TEXT);
+    writer.writeAux("redis-bits", Integer.toString(Long.SIZE));
+    writer.writeAux("ctime", Long.toString(engine.clock().millis() / MILLIS));
+    writer.writeAux("used-mem", Long.toString(engine.memory().used()));
+    writer.writeAux("aof-base", isBase ? "1" : "0");
+    writer.writeAux(SnapshotHead.VERSION, Long.toString(dataVersion));
+    if (appendedBytes > 0) {
+      writer.writeAux(SnapshotHead.APPENDED, Long.toString(appendedBytes));
+    }
+    if (isOvertaken) {
+      writer.writeAux(SnapshotHead.OVERTAKEN, "1");
+    }
+    if (owner != null) {
+      writer.writeAux(SnapshotHead.OWNER, owner.snapshotName() + "/" + owner.address());
+      writer.writeAux(SnapshotHead.SUPERSEDES, supersedes);
+      if (repeats) {
+        writer.writeAux(SnapshotHead.REPEATS, "1");
+      }
+      if (owner.isByDefault()) {
+        writer.writeAux(SnapshotHead.BY_DEFAULT, "1");
+      }
+    }
+    if (!group.isEmpty()) {
+      writer.writeAux(SnapshotHead.GROUP, group);
+    }
+    if (featureVersion != 0) {
+      writer.writeAux(RdbLoader.FEATURE_VERSION, Integer.toString(featureVersion));
+    }
+    if (streamDatabase != NONE) {
+      writer.writeAux(RdbLoader.STREAM_DATABASE, Integer.toString(streamDatabase));
+    }
+    extensionData.forEach(writer::writeExtensionData);
+    derivedData.forEach((name, data) -> writer.writeDerivedData(name, data::writeTo));
+    for (byte[] source : functions) {
+      writer.writeFunction(Slice.of(source));
+    }
+    extensionData = Map.of();
+    derivedData = Map.of();
+    functions = List.of();
+  }
+
+  private void force(Disk.Appender file) throws IOException {
+    if (syncsIncrementally && unforced >= FORCED_BYTES) {
+      file.force();
+      unforced = 0;
+    }
+  }
+
+  @Override
+  public void close() {
+    snapshot.close();
+    progress.ends();
+  }
+
+  private long allKeys() {
+    long all = 0;
+    for (int i = 0; i < snapshot.databases(); i++) {
+      all += snapshot.keys(i);
+    }
+    return all;
+  }
+}
