@@ -340,6 +340,7 @@ class ArchitectureTest {
     mayUse("stats", "client", "clock", "keyspace", "spec");
     mayUse("tracking", "client", "keyspace", "spec");
     mayUse("cron", "client", "clock", "keyspace", "memory", "stats", "tracking");
+    mayUse("space", "client", "keyspace", "memory");
     mayUse("memory", "changelog", "client", "clock", "keyspace", "spec", "stats");
   }
 

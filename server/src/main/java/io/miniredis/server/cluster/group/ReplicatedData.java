@@ -10,6 +10,7 @@ import io.miniredis.server.cluster.spi.SpillBuffer;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.engine.keyspace.Shards;
+import io.miniredis.server.engine.space.SnapshotSize;
 import io.miniredis.server.engine.spec.FeatureVersion;
 import io.miniredis.server.persistence.GroupSnapshot;
 import io.miniredis.server.persistence.InitialData;
@@ -315,7 +316,7 @@ public final class ReplicatedData implements CommittedEntry.History {
     state.restore(trailer);
     keyspace.replaceScripts(trailer.list(trailer::bytes));
     snapshotOffset = offset();
-    history.add(new SnapshotHistory.Snapshot(offset(), snapshotBytes, keyspace.heapBytes()));
+    history.add(new SnapshotSize(offset(), snapshotBytes, keyspace.heapBytes()));
     keyspace.requireRoom(0, state.memoryLimit());
     snapshotVersion = state.featureVersion();
   }
@@ -410,7 +411,7 @@ public final class ReplicatedData implements CommittedEntry.History {
     public void ended(boolean isStored) {
       if (stored.complete(isStored)) {
         if (isStored) {
-          history.add(new SnapshotHistory.Snapshot(savedOffset, snapshotBytes, heapBytes));
+          history.add(new SnapshotSize(savedOffset, snapshotBytes, heapBytes));
         }
         history.ended();
       }

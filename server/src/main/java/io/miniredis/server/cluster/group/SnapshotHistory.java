@@ -1,23 +1,15 @@
 package io.miniredis.server.cluster.group;
 
+import io.miniredis.server.engine.space.SnapshotSize;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** The last snapshots of a member, from which the size of the next one is estimated. */
 public final class SnapshotHistory {
-  /**
-   * A snapshot that was stored or loaded.
-   *
-   * @param offset its replication offset
-   * @param bytes its size on the disk
-   * @param heapBytes the size of its data in memory
-   */
-  public record Snapshot(long offset, long bytes, long heapBytes) {}
-
   private final AtomicInteger unfinished = new AtomicInteger();
-  private volatile Snapshot last = new Snapshot(0, 0, 0);
+  private volatile SnapshotSize last = new SnapshotSize(0, 0, 0);
   private volatile long logStart;
 
-  public Snapshot last() {
+  public SnapshotSize last() {
     return last;
   }
 
@@ -42,8 +34,8 @@ public final class SnapshotHistory {
     unfinished.decrementAndGet();
   }
 
-  void add(Snapshot next) {
-    logStart = last.offset;
+  void add(SnapshotSize next) {
+    logStart = last.offset();
     last = next;
   }
 }

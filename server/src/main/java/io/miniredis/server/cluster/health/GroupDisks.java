@@ -1,12 +1,12 @@
 package io.miniredis.server.cluster.health;
 
-import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
 import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.engine.memory.DiskQuota.Grant;
 import io.miniredis.server.engine.space.DiskRoom;
 import io.miniredis.server.engine.space.DiskSpace;
+import io.miniredis.server.engine.space.LastSnapshot;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.ToLongFunction;
@@ -22,19 +22,10 @@ import java.util.stream.Stream;
  */
 record GroupDisks(int size, Member own, List<Member> others, long wanted) {
   /**
-   * The minimum pause between snapshots. Until then, the members' reports do not show the disk
-   * space that the last snapshot has freed.
-   */
-  private static final long SETTLE_NANOS = MILLISECONDS.toNanos(150);
-
-  /**
    * The minimum pause between the snapshots that the leader takes for a follower with a full disk,
    * which stores no log entries and can only catch up from a snapshot.
    */
   private static final long CATCH_UP_NANOS = SECONDS.toNanos(1);
-
-  /** The pause between attempts at a snapshot that may not fit on the disk. */
-  private static final long RETRY_NANOS = SECONDS.toNanos(10);
 
   /**
    * The disk state of one member.
@@ -50,16 +41,6 @@ record GroupDisks(int size, Member own, List<Member> others, long wanted) {
       return new Member(address, room.on(DiskSpace.UNLIMITED), false, mayLead, offset, lag);
     }
   }
-
-  /**
-   * The leader's last snapshot, and what has happened since.
-   *
-   * @param bytes its size on the disk
-   * @param logStart the offset from which the log has entries
-   * @param logged the bytes of changes since
-   * @param deleted by how much the data in memory has shrunk since
-   */
-  record LastSnapshot(long bytes, long logStart, long logged, long deleted, long ageNanos) {}
 
   /**
    * Returns the disk space that a follower keeps free for the leader's snapshot; 0 if a majority
@@ -141,7 +122,7 @@ record GroupDisks(int size, Member own, List<Member> others, long wanted) {
 
   /** Whether the disks are so full that no compaction can unblock the waiting writes. */
   boolean areExhausted() {
-    return ofMajority(own, others, each -> each.room.canCompact() ? 1 : each.room.spare()) <= 0;
+    return ofMajority(own, others, each -> each.room.isExhausted() ? 0 : 1) == 0;
   }
 
   /**
@@ -150,26 +131,14 @@ record GroupDisks(int size, Member own, List<Member> others, long wanted) {
    * @param waitedNanos how long writes have been waiting for room; negative if they are not
    */
   boolean needSnapshot(LastSnapshot last, long waitedNanos) {
-    if (last.ageNanos < SETTLE_NANOS) {
-      return false;
-    }
-    if (!own.room.fitsSnapshot()) {
-      // The estimated size may be too high, so try a snapshot now and then if it could fit.
-      return own.room.mayFitSnapshot() && last.logged > 0 && last.ageNanos > RETRY_NANOS;
-    }
-    if (waitedNanos >= 0 && !areExhausted()) {
-      // The longer writes have waited for disk space, the longer the pause between snapshots,
-      // because they are evidently not helping.
-      return last.ageNanos > waitedNanos / 4;
-    }
-    boolean freesDeleted = last.logged > 0 && last.deleted > own.room.space().margin() / 4;
-    return (freesDeleted && countFull() > 0)
-        || own.room.needsCompaction(last.logged)
-        || others.stream()
+    boolean helpsOthers =
+        others.stream()
             .anyMatch(other ->
                 storesEntries(other)
-                    ? other.room.needsCompaction(last.logged)
+                    ? other.room.needsCompaction(last.logged())
                     : catchesUpBySnapshot(other, last));
+    return own.room.needsSnapshot(
+        last, areExhausted() ? -1 : waitedNanos, countFull() > 0, helpsOthers);
   }
 
   /**
@@ -186,10 +155,10 @@ record GroupDisks(int size, Member own, List<Member> others, long wanted) {
    * no longer has the missing entries.
    */
   private boolean catchesUpBySnapshot(Member other, LastSnapshot last) {
-    boolean lastIsTooLarge = last.logged > 0 && last.bytes >= other.room.space().free();
+    boolean lastIsTooLarge = last.logged() > 0 && last.bytes() >= other.room.space().free();
     return other.room.canInstallSnapshot(own.isFull)
         && other.offset < own.offset
-        && (other.offset >= last.logStart || lastIsTooLarge)
-        && last.ageNanos > CATCH_UP_NANOS;
+        && (other.offset >= last.logStart() || lastIsTooLarge)
+        && last.ageNanos() > CATCH_UP_NANOS;
   }
 }

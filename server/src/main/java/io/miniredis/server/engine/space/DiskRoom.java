@@ -1,13 +1,15 @@
 package io.miniredis.server.engine.space;
 
+import java.util.concurrent.TimeUnit;
+
 /**
- * Computes how much space one member's disk has left for the group's data, in bytes.
+ * Computes how much space one server's disk has left for its data, in bytes.
  *
  * <p>Raft keeps the entries since the second-to-last snapshot, so it takes two snapshots to empty
  * the log. The <em>headroom</em> is the space that stays free while they are written. The
  * <em>potential</em> is the headroom after them: the capacity minus two snapshots. The thresholds
  * are multiples of {@link DiskSpace#margin}, a small share of the capacity, and let the data take
- * 7/16 of the capacity.
+ * 7/16 of the capacity. For a single server, the snapshot is the base of its append-only file.
  *
  * @param likelyBytes the expected size of the next snapshot, judging by the last one
  * @param mostBytes its upper bound. Space is kept free for this size, but writes are refused based
@@ -33,6 +35,15 @@ public record DiskRoom(DiskSpace space, long likelyBytes, long mostBytes) {
   private static final int COST_OF_GROWTH = 3;
 
   /**
+   * The minimum pause between snapshots. Until then, the measurements do not show the disk space
+   * that the last snapshot has freed.
+   */
+  private static final long SETTLE_NANOS = TimeUnit.MILLISECONDS.toNanos(150);
+
+  /** The pause between attempts at a snapshot that may not fit on the disk. */
+  private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+  /**
    * Returns the same calculation for another member's disk, with this estimate of the snapshot
    * size.
    */
@@ -52,7 +63,7 @@ public record DiskRoom(DiskSpace space, long likelyBytes, long mostBytes) {
     return space.free() - 2 * mostBytes + Math.min(mostBytes, space.snapshots());
   }
 
-  public long spare() {
+  long spare() {
     return space.spare();
   }
 
@@ -65,10 +76,10 @@ public record DiskRoom(DiskSpace space, long likelyBytes, long mostBytes) {
   }
 
   /**
-   * Whether there is enough space to keep compacting the Raft log with snapshots, so that deletions
-   * can always be logged. Only other programs' files can make this false.
+   * Whether there is enough space to keep compacting the log with snapshots, so that deletions can
+   * always be logged. Only other programs' files can make this false.
    */
-  public boolean canCompact() {
+  boolean canCompact() {
     return potential() >= margins(COMPACTABLE) && headroom() + space.reserve() >= 0;
   }
 
@@ -81,8 +92,7 @@ public record DiskRoom(DiskSpace space, long likelyBytes, long mostBytes) {
   }
 
   /**
-   * Returns how many more bytes may be written to the Raft log before writes must wait for disk
-   * space.
+   * Returns how many more bytes may be written to the log before writes must wait for disk space.
    *
    * @param lag the bytes that have been written but are not on this disk yet
    * @param isFull whether writes that add data are refused
@@ -95,7 +105,7 @@ public record DiskRoom(DiskSpace space, long likelyBytes, long mostBytes) {
   }
 
   /**
-   * Returns the size of the largest write that will fit on the disk after the Raft log has been
+   * Returns the size of the largest write that will fit on the disk after the log has been
    * compacted. It leaves room for part of the last log segment, which compaction does not delete.
    */
   public long largestWrite(boolean isFull) {
@@ -114,7 +124,7 @@ public record DiskRoom(DiskSpace space, long likelyBytes, long mostBytes) {
   }
 
   /**
-   * Whether the Raft log should be compacted early: about half of the disk space available to it is
+   * Whether the log should be compacted early: about half of the disk space available to it is
    * used, and a snapshot would free enough to be worth its cost.
    *
    * @param logged the bytes of changes since the last snapshot
@@ -123,6 +133,36 @@ public record DiskRoom(DiskSpace space, long likelyBytes, long mostBytes) {
     return fitsSnapshot()
         && headroom() < potential() / 2 + margins(1)
         && logged >= Math.max(potential() / 8, margins(0.25));
+  }
+
+  /** Whether the disk is so full that no compaction can unblock the waiting writes. */
+  public boolean isExhausted() {
+    return !canCompact() && spare() <= 0;
+  }
+
+  /**
+   * Whether to take a snapshot early, to free disk space by compacting the log.
+   *
+   * @param waitedNanos how long writes have waited for room that it can free; negative if none do
+   * @param isFull whether a disk has no space for more data
+   * @param helpsOthers whether another member's disk needs it
+   */
+  public boolean needsSnapshot(
+      LastSnapshot last, long waitedNanos, boolean isFull, boolean helpsOthers) {
+    if (last.ageNanos() < SETTLE_NANOS) {
+      return false;
+    }
+    if (!fitsSnapshot()) {
+      // The estimated size may be too high, so try a snapshot now and then if it could fit.
+      return mayFitSnapshot() && last.logged() > 0 && last.ageNanos() > RETRY_NANOS;
+    }
+    if (waitedNanos >= 0) {
+      // The longer writes have waited for disk space, the longer the pause between snapshots,
+      // because they are evidently not helping.
+      return last.ageNanos() > waitedNanos / 4;
+    }
+    boolean freesDeleted = last.logged() > 0 && last.deleted() > space.margin() / 4;
+    return (freesDeleted && isFull) || needsCompaction(last.logged()) || helpsOthers;
   }
 
   /**

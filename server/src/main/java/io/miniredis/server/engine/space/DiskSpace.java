@@ -1,11 +1,11 @@
 package io.miniredis.server.engine.space;
 
 /**
- * The space on the disk of a member's log, in bytes.
+ * The space on the disk of a server's log, in bytes.
  *
  * @param free what the file system has left; a snapshot that is being written counts as free.
  *     Negative while the reserve is in use
- * @param reserve the space that the member has set aside for a full disk
+ * @param reserve the space that the server has set aside for a full disk
  * @param log the size of its entries
  * @param snapshots the size of its complete snapshots
  */
@@ -19,15 +19,15 @@ public record DiskSpace(long free, long reserve, long log, long snapshots) {
 
   /**
    * Returns how many bytes can still be written to the log's disk, including the space that the
-   * member has set aside for a full disk.
+   * server has set aside for a full disk.
    */
   public long spare() {
     return free + reserve;
   }
 
   /**
-   * Returns the total space available to the Raft log and its snapshots, used or free. It changes
-   * only when unrelated files on that disk grow or shrink.
+   * Returns the total space available to the log and its snapshots, used or free. It changes only
+   * when unrelated files on that disk grow or shrink.
    */
   public long capacity() {
     return free + log + snapshots;

@@ -3,11 +3,11 @@ package io.miniredis.server.cluster.health;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.miniredis.server.cluster.health.GroupDisks.LastSnapshot;
 import io.miniredis.server.cluster.health.GroupDisks.Member;
 import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.engine.space.DiskRoom;
 import io.miniredis.server.engine.space.DiskSpace;
+import io.miniredis.server.engine.space.LastSnapshot;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
