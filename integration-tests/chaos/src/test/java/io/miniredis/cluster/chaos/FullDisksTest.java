@@ -1,5 +1,6 @@
 package io.miniredis.cluster.chaos;
 
+import io.miniredis.testkit.SmallDisk;
 import io.miniredis.testkit.TestRequirements;
 import java.io.IOException;
 import java.nio.file.Path;

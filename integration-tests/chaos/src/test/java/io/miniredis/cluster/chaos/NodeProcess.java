@@ -10,6 +10,7 @@ import io.miniredis.testkit.ChildProcess;
 import io.miniredis.testkit.Directories;
 import io.miniredis.testkit.FreePorts;
 import io.miniredis.testkit.Launcher;
+import io.miniredis.testkit.SmallDisk;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;

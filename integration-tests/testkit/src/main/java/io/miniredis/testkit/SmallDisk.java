@@ -1,9 +1,8 @@
-package io.miniredis.cluster.chaos;
+package io.miniredis.testkit;
 
 import static java.nio.file.StandardOpenOption.APPEND;
 import static java.nio.file.StandardOpenOption.CREATE;
 
-import io.miniredis.testkit.Launcher;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -12,11 +11,11 @@ import java.nio.file.Path;
 import java.util.List;
 
 /** A tmpfs of a fixed size. Mounting it takes root, or sudo without a password. */
-final class SmallDisk implements AutoCloseable {
+public final class SmallDisk implements AutoCloseable {
   private final Path directory;
   private final Path filler;
 
-  SmallDisk(Path directory, int megabytes) throws IOException {
+  public SmallDisk(Path directory, int megabytes) throws IOException {
     this.directory = Files.createDirectories(directory);
     filler = directory.resolve("filler");
     asRoot("mount", "-t", "tmpfs", "-o", "size=" + megabytes + "m", "tmpfs", directory).run();
@@ -28,7 +27,7 @@ final class SmallDisk implements AutoCloseable {
   }
 
   /** Whether this process can mount one in a directory. */
-  static boolean isSupported(Path directory) {
+  public static boolean isSupported(Path directory) {
     try {
       new SmallDisk(directory, 1).close();
       return true;
@@ -38,7 +37,7 @@ final class SmallDisk implements AutoCloseable {
   }
 
   /** Takes all free space, to the last byte, as another program would. */
-  void fill() {
+  public void fill() {
     byte[] block = new byte[64 << 10];
     try (OutputStream out = Files.newOutputStream(filler, CREATE, APPEND)) {
       while (true) {
@@ -52,7 +51,7 @@ final class SmallDisk implements AutoCloseable {
   }
 
   /** Returns what {@link #fill} has taken. */
-  void free() throws IOException {
+  public void free() throws IOException {
     Files.deleteIfExists(filler);
   }
 
