@@ -95,7 +95,7 @@ public class ScalingBenchmark {
       persistence = parts.persistence();
       persistence.prepare();
       persistence.start();
-      if (persistence.isAppending() != (load == Load.SET_WITH_AOF)) {
+      if (persistence.log().isAppending() != (load == Load.SET_WITH_AOF)) {
         throw new IllegalStateException("the append-only file does not follow its setting");
       }
     }

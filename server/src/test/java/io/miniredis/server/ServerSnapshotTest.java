@@ -282,7 +282,7 @@ class ServerSnapshotTest {
     ServerSnapshot snapshot = server.snapshot();
     run("CONFIG SET appendonly no; SET lost 1");
     server.restore(snapshot);
-    assertThat(EngineAccess.parts(server).persistence().isDurable()).isTrue();
+    assertThat(EngineAccess.parts(server).persistence().log().isDurable()).isTrue();
   }
 
   @Test
@@ -294,7 +294,7 @@ class ServerSnapshotTest {
             .config("appendfsync", "always"));
     for (int i = 0; i < 10; i++) {
       server.execute("INCR", "k");
-      assertThat(EngineAccess.parts(server).persistence().isDurable()).isTrue();
+      assertThat(EngineAccess.parts(server).persistence().log().isDurable()).isTrue();
     }
   }
 

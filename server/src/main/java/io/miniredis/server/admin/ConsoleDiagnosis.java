@@ -147,7 +147,7 @@ final class ConsoleDiagnosis {
     if (engine.memory().disk().isFull()) {
       critical(
           "disk",
-          "The disks of the group are full",
+          info.isDiskFull() ? "The disk is full" : "The disks of the group are full",
           "Writes that add data get OOM errors. Delete keys or jobs, or free or add disk space.");
     } else if (engine.writeRefusal().isDiskFailing()) {
       critical("disk", title, "Writes get MISCONF errors. " + advice);
@@ -157,6 +157,12 @@ final class ConsoleDiagnosis {
       warning("disk", title, (hasLog ? "" : "A restart would lose recent changes. ") + advice);
     } else if (info.lastRewriteFailed()) {
       warning("disk", "The append-only file could not be rewritten", "It keeps growing. " + advice);
+    } else if (info.skipsSnapshots()) {
+      warning(
+          "disk",
+          "The disk has no room for snapshots",
+          "The append-only file has all data, but the snapshot is out of date or removed. To keep"
+              + " both, make the volume at least four times as large as the data.");
     }
   }
 
@@ -237,7 +243,7 @@ final class ConsoleDiagnosis {
     boolean keepsFiles = !engine.config().hasTemporaryDirectory();
     boolean isSafe =
         node == null
-            ? (keepsFiles && server.persistence().isAppending())
+            ? (keepsFiles && server.persistence().log().isAppending())
                 || engine.writeRefusal().followsMaster()
             : node.hasLogOnDisk();
     if (isSafe

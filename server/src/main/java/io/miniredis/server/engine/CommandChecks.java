@@ -154,7 +154,7 @@ public final class CommandChecks {
       return budget.excessError();
     }
     if (budget.disk().isTooLarge(bytesToLog(session, spec, call)) && mayWrite(session, row, call)) {
-      return DiskQuota.TOO_LARGE;
+      return budget.disk().tooLargeError();
     }
     if (queueing
         && !spec.neverQueued

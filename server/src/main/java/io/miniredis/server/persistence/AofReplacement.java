@@ -12,13 +12,14 @@ import org.jspecify.annotations.Nullable;
  * command sees it, and a crash leaves the old data or the new data. No other job runs meanwhile.
  */
 public final class AofReplacement implements AutoCloseable {
-  private final SnapshotJobs snapshots;
-  private final @Nullable AppendOnlyFile aof; // null if the server writes no files
+  private final Persistence persistence;
+  private final @Nullable AppendOnlyLog log; // null if the server writes no files
   private volatile @Nullable IOException failure;
 
-  AofReplacement(SnapshotJobs snapshots, @Nullable AppendOnlyFile appendOnly) {
-    this.snapshots = snapshots;
-    aof = appendOnly != null && reserve(snapshots.jobs()) ? appendOnly : null;
+  AofReplacement(Persistence persistence) {
+    this.persistence = persistence;
+    AppendOnlyLog own = persistence.ownLog();
+    log = own != null && reserve(persistence.jobs) ? own : null;
   }
 
   private static boolean reserve(PersistenceJobs jobs) {
@@ -32,24 +33,25 @@ public final class AofReplacement implements AutoCloseable {
     try {
       change.run();
     } finally {
-      if (aof != null) {
-        writeBase(aof);
+      if (log != null) {
+        writeBase(log);
       }
     }
   }
 
-  private void writeBase(AppendOnlyFile file) {
-    snapshots.engine().changeLog().unit().clear(); // it has the removal of the old data only
+  private void writeBase(AppendOnlyLog own) {
+    AppendOnlyFile file = own.aof;
+    persistence.engine.changeLog().unit().clear(); // it has the removal of the old data only
     if (!file.isWanted()) { // the change may have restored the setting
       file.end();
-    } else if (snapshots.rewrite(file)) {
-      snapshots.jobs().unschedule(PersistenceJobs.Kind.REWRITE);
+    } else if (own.rewrite()) {
+      persistence.jobs.unschedule(PersistenceJobs.Kind.REWRITE);
     } else {
       IOException e = new IOException("the data of a reset or restore could not be written");
       failure = e;
       file.stopUntilNewBase(e);
     }
-    snapshots.misconfGuard().update();
+    persistence.misconfGuard.update();
   }
 
   /**
@@ -70,8 +72,8 @@ public final class AofReplacement implements AutoCloseable {
   /** Lets other jobs run again. */
   @Override
   public void close() {
-    if (aof != null) {
-      snapshots.jobs().release();
+    if (log != null) {
+      persistence.jobs.release();
     }
   }
 }

@@ -4,7 +4,6 @@ import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.config.type.FileErrors;
 import io.miniredis.server.engine.keyspace.WriteRefusal;
-import io.miniredis.server.persistence.aof.AppendOnlyFile;
 import java.io.IOException;
 import java.util.Objects;
 import java.util.function.Supplier;
@@ -12,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Rejects writes (MISCONF) while they could be lost: the append-only file cannot be written, or the
- * last snapshot failed and {@code stop-writes-on-bgsave-error} is on.
+ * last snapshot failed while that file is off, and {@code stop-writes-on-bgsave-error} is on.
  */
 final class MisconfGuard {
   private static final String NOT_SAVED =
@@ -26,17 +25,14 @@ final class MisconfGuard {
   private final Config config;
   private final WriteRefusal writeRefusal;
   private final SaveStatus record;
-  private final Supplier<@Nullable AppendOnlyFile> appendOnly;
+  private final Supplier<ServerLog> log;
 
   MisconfGuard(
-      Config config,
-      WriteRefusal writeRefusal,
-      SaveStatus record,
-      Supplier<@Nullable AppendOnlyFile> appendOnly) {
+      Config config, WriteRefusal writeRefusal, SaveStatus record, Supplier<ServerLog> log) {
     this.config = config;
     this.writeRefusal = writeRefusal;
     this.record = record;
-    this.appendOnly = appendOnly;
+    this.log = log;
   }
 
   /** Applies changes of the relevant settings at once. */
@@ -56,13 +52,13 @@ final class MisconfGuard {
   }
 
   private @Nullable String reason() {
-    AppendOnlyFile aof = appendOnly.get();
-    IOException failure = aof == null || !aof.isWanted() ? null : aof.failure();
+    IOException failure = log.get().failure();
     if (failure != null) {
       return NOT_APPENDED + FileErrors.reason(failure);
     }
     boolean counts =
         record.lastSaveFailed()
+            && !log.get().isWhole()
             && !config.get(Settings.SAVE).isEmpty()
             && config.isOn(Settings.STOP_WRITES_ON_BGSAVE_ERROR);
     return counts ? NOT_SAVED : null;

@@ -1,32 +1,22 @@
 package io.miniredis.server.persistence;
 
-import io.miniredis.server.config.Config;
-import io.miniredis.server.config.table.Setting;
 import io.miniredis.server.config.table.Settings;
-import io.miniredis.server.config.type.FileErrors;
 import io.miniredis.server.engine.Engine;
 import io.miniredis.server.engine.ReadGate;
 import io.miniredis.server.engine.clock.Timeouts;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.persistence.PersistenceLifecycle.State;
 import io.miniredis.server.persistence.aof.AppendOnlyFile;
-import io.miniredis.server.persistence.disk.DataException;
 import io.miniredis.server.persistence.disk.DataFileLocks;
 import io.miniredis.server.persistence.disk.Disk;
 import io.miniredis.server.persistence.disk.LoadLimit;
-import io.miniredis.server.persistence.snapshot.FileOwner;
 import io.miniredis.server.persistence.snapshot.FunctionStore;
 import io.miniredis.server.persistence.snapshot.RdbLoader;
-import io.miniredis.server.persistence.snapshot.TemporarySnapshots;
-import io.miniredis.server.persistence.start.AofLocation;
 import io.miniredis.server.persistence.start.AppendOnlyMode;
 import io.miniredis.server.persistence.start.DataDirectory;
-import io.miniredis.server.persistence.start.DataVersions;
-import io.miniredis.server.persistence.start.KnownSnapshot;
-import io.miniredis.server.settings.ConfigException;
+import io.miniredis.server.persistence.snapshot.DataVersions;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -38,9 +28,10 @@ import org.slf4j.LoggerFactory;
  * The persistence of one server: loads the data at the start, and writes snapshots and the
  * append-only file while the server runs and when it ends.
  *
- * <p>A server starts in one of three ways: {@link #prepare} and {@link #start} with its own files,
- * {@link #startTemporary} without a directory, or {@link #useGroupLog} as a member of a group.
- * {@link PersistenceLifecycle} has the states, and {@link PersistenceCron} starts the jobs.
+ * <p>A server starts in one of three ways: {@link DirectoryStart} with its own files, {@link
+ * TemporaryStart} without a directory, or {@link MemberStart} as a member of a group. The first two
+ * open an {@link AppendOnlyLog}. {@link PersistenceLifecycle} has the states, and {@link
+ * PersistenceCron} starts the jobs.
  */
 public final class Persistence {
   private static final Logger LOG = LoggerFactory.getLogger(Persistence.class);
@@ -50,49 +41,54 @@ public final class Persistence {
   private static final String NO_COMMIT = "no majority has confirmed this leader";
   private static final long CONFIRMATION_SECONDS = 5;
 
-  private final Engine engine;
+  final Engine engine;
+  final FunctionStore functionStore;
+  final PersistenceJobs jobs;
+  final PersistenceLifecycle lifecycle = new PersistenceLifecycle();
+  final DataFileLocks locks;
+  final SaveStatus saveStatus;
+  final MisconfGuard misconfGuard;
+  final DataVersions versions;
+  final PersistenceCron cron;
+  final AppendOnlyMode modeAtStart; // CONFIG SET must not change which file is loaded
   private final Disk disk;
-  private final DataFileLocks locks;
   private final StallDetector stallDetector;
-  private final SaveStatus saveStatus;
-  private final MisconfGuard misconfGuard;
-  private final SnapshotJobs snapshots;
-  private final DataVersions versions;
-  private final KnownSnapshot known;
+  private final SnapshotSaver snapshots;
   private final Backups backups;
   private final BackupScheduler backupScheduler;
   private final DataReplacer replacer;
-  final FunctionStore functionStore;
-  final PersistenceJobs jobs;
-  private final PersistenceLifecycle lifecycle = new PersistenceLifecycle();
-  private final PersistenceCron cron;
-  private final AppendOnlyMode modeAtStart; // CONFIG SET must not change which file is loaded
-  private volatile CompletableFuture<@Nullable Void> baseBegun = new CompletableFuture<>();
+  private volatile boolean hasFinalSnapshot;
 
   // Each is set at most once, by the way in which the server starts.
-  private volatile @Nullable AppendOnlyFile appendOnly;
+  private volatile ServerLog log = ServerLog.NONE;
   private volatile @Nullable TemporaryDirectory temporary;
 
   public Persistence(Engine engine, Disk disk, FunctionStore functionStore) {
-    this.functionStore = functionStore;
-    jobs = new PersistenceJobs(engine.scheduler());
-    backups = new Backups(engine, () -> requireAppendOnlyFile("BACKUP"));
-    backupScheduler = new BackupScheduler(engine, this, disk);
-    replacer = new DataReplacer(engine, functionStore, backups);
     this.engine = engine;
     this.disk = disk;
+    this.functionStore = functionStore;
+    jobs = new PersistenceJobs(engine.scheduler());
+    backups = new Backups(engine, () -> requireLog("BACKUP"));
+    backupScheduler = new BackupScheduler(engine, this, disk);
+    replacer = new DataReplacer(engine, functionStore, backups);
     modeAtStart = AppendOnlyMode.of(engine.config());
     locks = new DataFileLocks(engine.config(), disk);
     stallDetector = new StallDetector(disk, engine.tasks().detached());
     saveStatus = new SaveStatus(engine.clock());
-    misconfGuard =
-        new MisconfGuard(engine.config(), engine.writeRefusal(), saveStatus, () -> appendOnly);
-    versions = new DataVersions(engine.clock(), this::hasIntactAppendOnlyFile, this::syncedBytes);
-    known = new KnownSnapshot(disk);
-    snapshots =
-        new SnapshotJobs(
-            engine, functionStore, locks, disk, saveStatus, jobs, misconfGuard, versions, known);
-    cron = new PersistenceCron(engine, this, lifecycle, saveStatus, versions);
+    misconfGuard = new MisconfGuard(engine.config(), engine.writeRefusal(), saveStatus, this::log);
+    versions = new DataVersions(engine.clock());
+    snapshots = new SnapshotSaver(this);
+    cron = new PersistenceCron(this);
+  }
+
+  /** The append-only file. */
+  public ServerLog log() {
+    return log;
+  }
+
+  /** The append-only file, for the jobs that write it; null if the server has none. */
+  @Nullable AppendOnlyLog ownLog() {
+    return log instanceof AppendOnlyLog own ? own : null;
   }
 
   /** The online backups. */
@@ -124,111 +120,29 @@ public final class Persistence {
    * @throws IOException if another server uses a file; the one-line message contains it
    */
   public void prepare() throws IOException {
-    engine.loading().begin(engine.clock().millis());
-    locateAppendOnlyFile();
-    locks.begin();
-    if (!engine.config().get(Settings.SAVE).isEmpty()) {
-      TemporarySnapshots.deleteUnfinished(disk, file());
-    }
-  }
-
-  private void locateAppendOnlyFile() throws IOException {
-    engine.config().put(Settings.APPENDDIRNAME, AofLocation.directoryName(engine.config(), disk));
+    new DirectoryStart(this).lockFiles();
   }
 
   /**
-   * Starts a server that was given no directory, instead of {@link #prepare} and {@link #start}. It
-   * loads nothing. Commands and settings that need files get a {@link TemporaryDirectory}: the
-   * working directory belongs to the embedding program.
+   * Loads the files that {@link DataDirectory} chooses, and starts to write files as configured. If
+   * the server {@linkplain #end ends} meanwhile, nothing is written, and the files stay locked
+   * until this returns. After a failure or such an end, clients get LOADING permanently.
    *
-   * @param hasSavePoints whether the user has set {@code save}; its default does not apply
+   * @throws IOException if a file cannot be loaded, or would be ignored; the one-line message
+   *     contains it
    */
+  public void start() throws IOException {
+    new DirectoryStart(this).run();
+  }
+
+  /** See {@link TemporaryStart}, which replaces {@link #prepare} and {@link #start}. */
   public void startTemporary(boolean hasSavePoints) {
-    Config config = engine.config();
-    useTemporaryDirectory(() -> {
-      openAppendOnlyFile();
-      beginWriting();
-      lifecycle.runWithoutLoading();
-    });
-    if (!hasSavePoints) {
-      config.put(Settings.SAVE, List.of());
-    }
-    config.follow(Settings.SAVE, points -> createDirectoryIf(!points.isEmpty()));
-    config.follow(Settings.APPENDONLY, this::createDirectoryIf);
-    if (appendOnly != null) {
-      LOG.warn(
-          "No 'dir' is set, so the data files are temporary, and deleted when the server stops."
-              + " To keep the data, set dir");
-    }
-    if (modeAtStart.appends() && jobs.await(PersistenceJobs.Kind.REWRITE)) {
-      try {
-        rewriteNow();
-      } finally {
-        jobs.release();
-      }
-    }
-    cron.followAppendOnly();
+    TemporaryStart.run(this, hasSavePoints);
   }
 
-  private void useTemporaryDirectory(Runnable onCreation) {
-    TemporaryDirectory directory = new TemporaryDirectory(engine.identity().runId(), onCreation);
-    engine.config().useTemporaryDirectory(directory.path());
-    temporary = directory;
-  }
-
-  private void createDirectoryIf(boolean isNeeded) {
-    String failure = isNeeded ? createDirectory() : null;
-    if (failure != null) {
-      throw new ConfigException(failure);
-    }
-  }
-
-  /**
-   * Creates the temporary directory, if the server has one; returns why that has failed, or null.
-   */
-  private @Nullable String createDirectory() {
-    TemporaryDirectory directory = temporary;
-    try {
-      if (directory != null) {
-        directory.create();
-      }
-      return null;
-    } catch (IOException e) {
-      return "no 'dir' is set, and a temporary directory cannot be created: "
-          + FileErrors.describe(e);
-    }
-  }
-
-  /** Starts a cluster node, whose group's log replaces the files. It saves only on request. */
+  /** See {@link MemberStart}. */
   public void useGroupLog(boolean hasDirectory) {
-    reportUnusedSettings(hasDirectory);
-    if (!hasDirectory) {
-      useTemporaryDirectory(() -> {});
-    }
-    engine.serverCron().alsoAtEachTick(cron::saveIfScheduled);
-    engine.config().put(Settings.APPENDONLY, false);
-    engine.config().put(Settings.SAVE, List.of());
-    engine.config().onChange(Settings.SAVE, points -> refuseFiles(!points.isEmpty()));
-    engine.config().onChange(Settings.APPENDONLY, Persistence::refuseFiles);
-  }
-
-  private void reportUnusedSettings(boolean hasDirectory) {
-    if (modeAtStart.appends()) {
-      LOG.warn(
-          "appendonly yes writes no append-only file on a member of a replication group or a"
-              + " cluster: the Raft log has every write. Remove the setting once the data is"
-              + " imported");
-    }
-    if (hasDirectory && !engine.config().get(Settings.SAVE).isEmpty()) {
-      String message =
-          "save {} writes no snapshots on a member of a replication group or a cluster: the"
-              + " Raft log has every write. For backups, set backup-interval";
-      if (isDefault(Settings.SAVE)) { // not atLevel: the program may bring SLF4J 1.7
-        LOG.info(message, engine.config().text(Settings.SAVE));
-      } else {
-        LOG.warn(message, engine.config().text(Settings.SAVE));
-      }
-    }
+    MemberStart.run(this, hasDirectory);
   }
 
   /**
@@ -237,17 +151,44 @@ public final class Persistence {
    * @throws IOException if the node would ignore one; the one-line message contains it
    */
   public InitialData initialData() throws IOException {
-    locateAppendOnlyFile();
-    return new InitialData(
-        engine, this, disk, DataDirectory.ofMember(engine.config(), disk, locks, modeAtStart));
+    return MemberStart.findData(this);
   }
+
+  TemporaryDirectory useTemporaryDirectory(Runnable onCreation) {
+    TemporaryDirectory directory = new TemporaryDirectory(engine.identity().runId(), onCreation);
+    engine.config().useTemporaryDirectory(directory.path());
+    temporary = directory;
+    return directory;
+  }
+
+  /**
+   * Creates the temporary directory, if the server has one; returns why that has failed, or null.
+   */
+  private @Nullable String createDirectory() {
+    TemporaryDirectory directory = temporary;
+    return directory == null ? null : directory.tryToCreate();
+  }
+
+  AppendOnlyLog openLog() {
+    AppendOnlyLog own = new AppendOnlyLog(this);
+    log = own;
+    return own;
+  }
+
+  void beginWriting(AppendOnlyLog own) {
+    backups.enable(disk, jobs, own.bases());
+    misconfGuard.followSettings();
+    engine.serverCron().alsoAtEachTick(() -> cron.tick(own));
+  }
+
+  // ---- the server runs
 
   /**
    * Prepares for a command that writes append-only files.
    *
    * @throws CommandError on a server that can have none
    */
-  public void requireAppendOnlyFile(String command) {
+  private AppendOnlyLog requireLog(String command) {
     if (engine.cluster() != null) {
       throw CommandError.of(
           "ERR "
@@ -255,9 +196,11 @@ public final class Persistence {
               + " is not supported on a node of a cluster or a replication group, which keeps its data in the Raft log. For a backup, use BACKUP CREATE, or set backup-interval");
     }
     requireSaveTarget();
-    if (appendOnly == null) {
+    AppendOnlyLog own = ownLog();
+    if (own == null) {
       throw NOT_STARTED;
     }
+    return own;
   }
 
   /**
@@ -285,178 +228,7 @@ public final class Persistence {
   /** Notes a load of data that is in none of this server's files. */
   void loaded(RdbLoader.Outcome outcome) {
     saveStatus.loaded(outcome);
-    dataReplaced();
-  }
-
-  private void dataReplaced() {
     versions.replaced();
-    known.dataReplaced();
-  }
-
-  private boolean isDefault(Setting<?> setting) {
-    return engine.config().get(setting).equals(setting.defaultValue());
-  }
-
-  private static void refuseFiles(boolean wanted) {
-    if (wanted) {
-      throw new ConfigException(
-          "a node of a cluster or a replication group keeps its data in the Raft log");
-    }
-  }
-
-  /**
-   * Loads the files that {@link DataDirectory} chooses, and starts to write files as configured. If
-   * the server {@linkplain #end ends} meanwhile, nothing is written, and the files stay locked
-   * until this returns. After a failure or such an end, clients get LOADING permanently.
-   *
-   * @throws IOException if a file cannot be loaded, or would be ignored; the one-line message
-   *     contains it
-   */
-  public void start() throws IOException {
-    if (!lifecycle.beginLoading()) {
-      return; // the server has ended
-    }
-    boolean succeeded = false;
-    try {
-      engine.loading().begin(engine.clock().millis());
-      loadFiles(openAppendOnlyFile());
-      cron.followAppendOnly();
-      beginWriting();
-      succeeded = true;
-    } finally {
-      if (!lifecycle.endLoading(succeeded)) {
-        closeFiles(State.LOADING);
-      }
-    }
-    if (lifecycle.state().runsJobs()) {
-      engine.loading().end();
-    }
-  }
-
-  private void loadFiles(AppendOnlyFile aof) throws IOException {
-    DataDirectory found = DataDirectory.ofServer(engine.config(), disk, locks, modeAtStart);
-    DataDirectory.Source source = found.forServer();
-    boolean hasEvicted;
-    try {
-      hasEvicted = load(found, source, aof);
-    } catch (DataException e) {
-      throw e.withAdvice(found.howToStartWithout(source));
-    }
-    if (source == DataDirectory.Source.APPEND_ONLY_FILE) {
-      found.keepSnapshotWithOtherWrites();
-    }
-    found.initialize(versions, source, engine.changes());
-    known.loaded(found, source, engine.changes());
-    boolean continues = source == DataDirectory.Source.APPEND_ONLY_FILE;
-    if (modeAtStart.appends() && lifecycle.state() == State.LOADING) {
-      startAppending(aof, continues, found);
-      if (hasEvicted && continues) {
-        // A command on an evicted key, appended to these files, would be replayed on its old
-        // value.
-        aof.stopUntilNewBase(new IOException("the file must be rewritten without evicted keys"));
-      }
-    }
-    if (!aof.isWanted()) { // the setting may have changed while loading
-      aof.end();
-    } else if ((!aof.isOn() || (continues && found.needsNewBase()))
-        && lifecycle.state() == State.LOADING) {
-      rewriteNow();
-    }
-  }
-
-  private AppendOnlyFile openAppendOnlyFile() {
-    AppendOnlyFile aof =
-        new AppendOnlyFile(engine, disk, bases(), new AppendFailureHandler(), locks.directory());
-    appendOnly = aof;
-    return aof;
-  }
-
-  private void beginWriting() {
-    backups.enable(disk, jobs, bases());
-    misconfGuard.followSettings();
-    engine.serverCron().alsoAtEachTick(cron::tick);
-  }
-
-  private long syncedBytes() {
-    AppendOnlyFile aof = appendOnly;
-    return aof == null ? 0 : aof.syncedBytes();
-  }
-
-  private AppendOnlyFile.Bases bases() {
-    return new AofBaseSnapshots(
-        engine,
-        functionStore,
-        snapshot -> {
-          jobs.cancelBy(snapshot::cancel);
-          snapshot.dataVersion(versions.next(snapshot.changes()));
-          known.describe(snapshot, FileOwner.of(engine.config()));
-          baseBegun.complete(null);
-        },
-        saveStatus::loaded);
-  }
-
-  /** Returns whether keys were evicted. */
-  private boolean load(DataDirectory found, DataDirectory.Source source, AppendOnlyFile aof)
-      throws IOException {
-    long begin = engine.ticker().nanos();
-    LoadLimit limit = LoadLimit.atStart(engine, source != DataDirectory.Source.SNAPSHOT);
-    switch (source) {
-      case NOTHING -> LOG.debug("There is no snapshot at {}", file());
-      case SNAPSHOT -> load(RdbLoader.Kind.WHOLE, limit);
-      case RESTORE -> throw new IllegalStateException("only a member has a pending restore");
-      case PRELOAD_FILE -> backups.preload(bases(), limit);
-      case APPEND_ONLY_FILE -> {
-        aof.load(limit);
-        LOG.info(
-            "DB loaded from append only file: {} seconds",
-            SnapshotSaver.seconds(engine.ticker().nanos() - begin));
-      }
-    }
-    Path preloaded = backups.preloadFile();
-    return limit.finish(preloaded == null ? found.pathOf(source) : preloaded);
-  }
-
-  private void startAppending(AppendOnlyFile aof, boolean isLoaded, DataDirectory found)
-      throws IOException {
-    try {
-      if (isLoaded) {
-        aof.resume();
-      } else {
-        aof.startFromScratch();
-        versions.baseWritten();
-      }
-      if (disk.exists(found.cleanStopFile)) {
-        disk.delete(found.cleanStopFile); // only now: a crash before must repeat a restore
-      }
-    } catch (IOException e) {
-      if (modeAtStart != AppendOnlyMode.BY_DEFAULT) {
-        throw e;
-      }
-      throw new IOException(
-          "cannot write the append-only file: "
-              + FileErrors.describe(e)
-              + ". Fix that, choose another directory with --dir, or disable persistence with"
-              + " --save \"\"",
-          e);
-    }
-    saveStatus.changesPersisted(engine.changes());
-  }
-
-  void endAppending() {
-    AppendOnlyFile aof = appendOnly;
-    if (aof != null) {
-      endAndRecord(aof);
-      misconfGuard.update();
-    }
-  }
-
-  /** Ends the append-only file between two jobs, when one that is on has its base. */
-  private void endAndRecord(AppendOnlyFile aof) {
-    boolean isWhole = aof.isOn() && aof.failure() == null;
-    aof.end();
-    if (isWhole) {
-      known.recordCleanStop(engine.changes());
-    }
   }
 
   /**
@@ -474,120 +246,17 @@ public final class Persistence {
     replacer.replace(
         flushes ? DataReplacer.Source.RELOAD : DataReplacer.Source.RELOAD_WITHOUT_FLUSH,
         () ->
-            load(merges ? RdbLoader.Kind.MERGED : RdbLoader.Kind.WHOLE, LoadLimit.strict(engine)));
+            loadSnapshot(
+                merges ? RdbLoader.Kind.MERGED : RdbLoader.Kind.WHOLE, LoadLimit.strict(engine)));
   }
 
-  private void load(RdbLoader.Kind kind, LoadLimit limit) throws IOException {
+  void loadSnapshot(RdbLoader.Kind kind, LoadLimit limit) throws IOException {
     long begin = engine.ticker().nanos();
     RdbLoader.Outcome outcome = RdbLoader.load(engine, functionStore, disk, file(), kind, limit);
     saveStatus.loaded(outcome);
     saveStatus.changesPersisted(engine.changes());
     LOG.info(
         "DB loaded from disk: {} seconds", SnapshotSaver.seconds(engine.ticker().nanos() - begin));
-  }
-
-  /** The append-only file; null before the server has {@linkplain #start started}. */
-  public @Nullable AppendOnlyFile appendOnly() {
-    return appendOnly;
-  }
-
-  /** Whether all changes so far are durable in the append-only file. */
-  public boolean isDurable() {
-    AppendOnlyFile aof = appendOnly;
-    return aof != null && aof.isDurable(aof.position());
-  }
-
-  /**
-   * Keeps the changes that a failing disk does not take from filling the heap. For a replica, which
-   * cannot refuse its master's writes: beyond a limit they are dropped, and the file is rewritten
-   * once the disk recovers. The caller must not hold locks of shards.
-   *
-   * @return false if there are too many, and a running job keeps them from being dropped for now
-   */
-  public boolean limitAppendOnlyBacklog() {
-    AppendOnlyFile aof = appendOnly;
-    if (aof == null || !aof.isStalledAtLimit()) {
-      return true;
-    }
-    if (!jobs.reserve(PersistenceJobs.Kind.END)) {
-      return false;
-    }
-    try {
-      IOException failure = aof.failure();
-      if (failure != null && aof.isStalledAtLimit()) {
-        LOG.warn(
-            "The append-only file in {} lacks {} bytes of the master's writes: {}. This replica"
-                + " goes on in memory, and rewrites the file when the disk works; free disk space",
-            locks.directory(),
-            aof.pending(),
-            failure.getMessage());
-        aof.stopUntilNewBase(failure);
-      }
-      return true;
-    } finally {
-      jobs.release();
-    }
-  }
-
-  /** Whether the append-only file is being written. */
-  public boolean isAppending() {
-    AppendOnlyFile aof = appendOnly;
-    return aof != null && aof.isOn();
-  }
-
-  /** Whether the append-only file has all data, and is not about to be turned off. */
-  public boolean hasWholeAppendOnlyFile() {
-    AppendOnlyFile aof = appendOnly;
-    return aof != null && aof.isOn() && aof.isWanted() && !aof.lacksFirstBase();
-  }
-
-  private boolean hasIntactAppendOnlyFile() {
-    AppendOnlyFile aof = appendOnly;
-    return hasWholeAppendOnlyFile() && aof != null && aof.failure() == null;
-  }
-
-  /** Whether the append-only file is on, and useless until its first base is written. */
-  public boolean isWritingFirstAppendOnlyFile() {
-    AppendOnlyFile aof = appendOnly;
-    return aof != null
-        && lifecycle.state().runsJobs()
-        && !engine.loading().isOn()
-        && aof.lacksFirstBase();
-  }
-
-  /** Waits until all changes so far are written to the append-only file, if it is on. */
-  void flushAppendOnly() {
-    AppendOnlyFile aof = appendOnly;
-    if (aof != null) {
-      aof.flush();
-    }
-  }
-
-  /**
-   * Clears the dataset and reloads the append-only file with all changes so far. The caller holds
-   * the locks of all shards.
-   *
-   * @throws IOException if the file cannot be loaded; or if it is missing, or a snapshot or rewrite
-   *     is running, before anything is cleared
-   */
-  public void reloadAppendOnly() throws IOException {
-    if (!jobs.reserve(PersistenceJobs.Kind.LOAD)) {
-      throw new IOException("a snapshot or a rewrite is running");
-    }
-    try {
-      flushAppendOnly();
-      AppendOnlyFile aof = appendOnly;
-      if (aof == null || !aof.exists()) {
-        throw new IOException(
-            "there is no append-only file in " + file().getParent() + "; the data is unchanged");
-      }
-      if (aof.failure() != null) {
-        throw new IOException("the append-only file lacks changes that could not be written");
-      }
-      replacer.replace(DataReplacer.Source.RELOAD, aof::load);
-    } finally {
-      jobs.release();
-    }
   }
 
   // ---- snapshots
@@ -611,22 +280,36 @@ public final class Persistence {
   }
 
   /**
-   * Keeps the keys that FLUSHALL has deleted from returning after a crash: cancels a background
-   * save, and replaces the snapshot if there are save points.
+   * Keeps the keys that FLUSHALL has deleted from returning after a crash, and removes them from
+   * the disk: cancels a background save, rewrites an append-only file that {@linkplain
+   * AppendOnlyLog#dropsHistory needs no history}, and replaces the snapshot if there are save
+   * points.
    *
    * @param isNested whether a transaction or script is running, which must not be saved half done
    */
   public void datasetFlushed(boolean isNested) {
     jobs.cancel(PersistenceJobs.Kind.SAVE);
-    if (!lifecycle.state().runsJobs()
-        || engine.loading().isOn()
-        || engine.config().get(Settings.SAVE).isEmpty()) {
+    if (!lifecycle.state().runsJobs() || engine.loading().isOn()) {
       return;
     }
-    if (!isNested && jobs.reserve(PersistenceJobs.Kind.SAVE)) {
-      snapshots.saveAndRelease();
-    } else {
-      jobs.schedule(PersistenceJobs.Kind.SAVE);
+    AppendOnlyLog own = ownLog();
+    if (own != null && own.isAppending() && own.dropsHistory()) {
+      runOrSchedule(PersistenceJobs.Kind.REWRITE, own::rewrite, isNested);
+    }
+    if (!engine.config().get(Settings.SAVE).isEmpty()) {
+      runOrSchedule(PersistenceJobs.Kind.SAVE, snapshots::save, isNested);
+    }
+  }
+
+  private void runOrSchedule(PersistenceJobs.Kind kind, Runnable job, boolean mustWait) {
+    if (mustWait || !jobs.reserve(kind)) {
+      jobs.schedule(kind);
+      return;
+    }
+    try {
+      job.run();
+    } finally {
+      jobs.release();
     }
   }
 
@@ -666,29 +349,15 @@ public final class Persistence {
     return jobs.begin(PersistenceJobs.Kind.SAVE, save, schedules);
   }
 
-  /** Rewrites the append-only file in the background, or later if another job is running. */
-  public JobStart rewriteInBackground() {
-    return jobs.begin(PersistenceJobs.Kind.REWRITE, this::rewriteNow, true);
-  }
-
   /**
-   * Rewrites the append-only file as {@link #rewriteInBackground} does, and waits until changes are
-   * appended, but not for the new base. The caller must not hold locks of shards.
+   * Rewrites the append-only file in the background, or later if another job is running.
+   *
+   * @param mustWait whether to begin with the next tick at the earliest
+   * @throws CommandError on a server that can have none
    */
-  void resumeAppending() {
-    CompletableFuture<@Nullable Void> begun = new CompletableFuture<>();
-    baseBegun = begun;
-    Runnable rewrite =
-        () -> {
-          try {
-            rewriteNow();
-          } finally {
-            begun.complete(null);
-          }
-        };
-    if (jobs.begin(PersistenceJobs.Kind.REWRITE, rewrite, true) == JobStart.STARTED) {
-      begun.join();
-    }
+  public JobStart rewriteInBackground(boolean mustWait) {
+    AppendOnlyLog own = requireLog("BGREWRITEAOF");
+    return mustWait ? jobs.later(PersistenceJobs.Kind.REWRITE) : own.rewriteInBackground();
   }
 
   /** Schedules a snapshot for the next tick. */
@@ -696,50 +365,14 @@ public final class Persistence {
     return jobs.later(PersistenceJobs.Kind.SAVE);
   }
 
-  /** Schedules a rewrite of the append-only file for the next tick. */
-  public JobStart rewriteLater() {
-    return jobs.later(PersistenceJobs.Kind.REWRITE);
-  }
-
   /**
    * Prepares the append-only file for a reset or restore: cancels a background job, and waits for
    * any other. The caller must not hold locks of shards.
    */
   public AofReplacement beginReplacement() {
-    AofReplacement replacement = new AofReplacement(snapshots, appendOnly);
-    dataReplaced();
+    AofReplacement replacement = new AofReplacement(this);
+    versions.replaced();
     return replacement;
-  }
-
-  void rewriteNow() {
-    AppendOnlyFile aof = appendOnly;
-    if (aof != null) {
-      snapshots.rewrite(aof);
-    }
-  }
-
-  /** Reacts to failures of the append-only file. */
-  private final class AppendFailureHandler implements AppendOnlyFile.Owner {
-    @Override
-    public boolean isSaving() {
-      return jobs.current() != PersistenceJobs.Kind.NONE;
-    }
-
-    @Override
-    public void failed(IOException e, boolean always) {
-      if (always) {
-        LOG.error(
-            "Can't recover from AOF write error when the AOF fsync policy is 'always'. Exiting...");
-        engine.serverControl().fail();
-      } else {
-        misconfGuard.update();
-      }
-    }
-
-    @Override
-    public void recovered() {
-      misconfGuard.update();
-    }
   }
 
   // ---- the server ends
@@ -748,7 +381,8 @@ public final class Persistence {
   public boolean savesAtEnd() {
     return lifecycle.state().savesAtEnd()
         && !engine.config().get(Settings.SAVE).isEmpty()
-        && !engine.config().hasTemporaryDirectory();
+        && !engine.config().hasTemporaryDirectory()
+        && !(log.displacesSnapshots() && log.keepsAllWrites());
   }
 
   /**
@@ -796,7 +430,7 @@ public final class Persistence {
     }
     TemporaryDirectory directory = temporary;
     try {
-      if (appendOnly == null && (directory == null || !directory.exists())) {
+      if (ownLog() == null && (directory == null || !directory.exists())) {
         jobs.cancelAny();
         locks.release();
         return true; // nothing to write, so no thread is needed
@@ -817,39 +451,25 @@ public final class Persistence {
   }
 
   /** Writes what is left to write after the given state. Returns whether all data is on disk. */
-  private boolean closeFiles(State last) {
+  boolean closeFiles(State last) {
+    AppendOnlyLog own = ownLog();
     boolean whole = last != State.STUCK;
     if (last != State.STUCK && jobs.takeOver(PersistenceJobs.Kind.SAVE)) {
       try {
-        whole = !lifecycle.state().savesAtEnd() || completeAppendOnlyFile();
-        whole &= !savesAtEnd() || snapshots.save();
+        whole = !lifecycle.state().savesAtEnd() || own == null || own.completeFirstBase();
+        if (savesAtEnd()) {
+          hasFinalSnapshot = snapshots.save();
+          whole &= hasFinalSnapshot || log.keepsAllWrites();
+        }
       } finally {
         lifecycle.finishEnding();
         jobs.end();
       }
     }
-    AppendOnlyFile aof = appendOnly;
-    if (aof != null) {
-      aof.close(); // the last attempt at a failed write
-      whole &= aof.failure() == null;
-      if (last == State.STUCK) {
-        aof.end();
-      } else {
-        endAndRecord(aof);
-      }
-    }
+    whole &= own == null || own.close(last == State.STUCK, hasFinalSnapshot);
     backups.end();
     locks.release();
     return whole;
-  }
-
-  /** Without its first base, the next start would find an older file or none. */
-  private boolean completeAppendOnlyFile() {
-    AppendOnlyFile aof = appendOnly;
-    return aof == null
-        || !aof.lacksFirstBase()
-        || engine.loading().isOn()
-        || snapshots.rewrite(aof);
   }
 
   /**
@@ -872,6 +492,7 @@ public final class Persistence {
             () -> jobs.takeOver(PersistenceJobs.Kind.SAVE) && snapshots.saveAndRelease(),
             "The final snapshot failed",
             timeoutMillis);
+    hasFinalSnapshot = saved == FinalSaveResult.DONE;
     lifecycle.endFinalSave(saved);
     return saved;
   }
@@ -882,7 +503,7 @@ public final class Persistence {
    */
   public void abandon(long timeoutMillis) {
     lifecycle.abandon();
-    AppendOnlyFile aof = appendOnly;
+    AppendOnlyFile aof = log.file();
     if (aof != null) {
       stallDetector.runWithTimeout(
           () -> {
@@ -896,14 +517,19 @@ public final class Persistence {
 
   /** The figures for INFO. */
   public PersistenceInfo info() {
-    AppendOnlyFile aof = appendOnly;
+    AppendOnlyFile aof = log.file();
     // As in Redis, the file counts as on from the moment at which its first rewrite is scheduled.
     boolean isRewriteDue =
         jobs.isScheduled(PersistenceJobs.Kind.REWRITE)
             || jobs.current() == PersistenceJobs.Kind.REWRITE;
     boolean follows =
         aof != null && (aof.isOn() || aof.failure() != null || (isRewriteDue && aof.isWanted()));
-    return saveStatus.info(jobs, engine.changes(), follows ? aof : null);
+    return saveStatus.info(
+        jobs,
+        engine.changes(),
+        follows ? aof : null,
+        engine.memory().disk().isFull(),
+        log.displacesSnapshots());
   }
 
   /** The usable bytes in {@code dir}; empty unless the server writes data files by itself. */

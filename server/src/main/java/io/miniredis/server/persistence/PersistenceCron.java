@@ -4,8 +4,8 @@ import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.config.type.SavePoint;
 import io.miniredis.server.engine.Engine;
 import io.miniredis.server.persistence.aof.AppendOnlyFile;
-import io.miniredis.server.persistence.start.DataVersions;
 import io.miniredis.server.settings.ConfigException;
+import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -13,26 +13,23 @@ import org.slf4j.LoggerFactory;
 final class PersistenceCron {
   private static final Logger LOG = LoggerFactory.getLogger(PersistenceCron.class);
 
+  private static final long UPKEEP_NANOS = TimeUnit.SECONDS.toNanos(1);
+
   private final Engine engine;
   private final Persistence persistence;
   private final PersistenceLifecycle lifecycle;
   private final PersistenceJobs jobs;
   private final SaveStatus saveStatus;
-  private final DataVersions versions;
   private volatile boolean appends; // as the setting, but only once its first rewrite has begun
+  private long upkeepNanos;
 
-  PersistenceCron(
-      Engine engine,
-      Persistence persistence,
-      PersistenceLifecycle lifecycle,
-      SaveStatus saveStatus,
-      DataVersions versions) {
-    this.versions = versions;
-    this.engine = engine;
+  PersistenceCron(Persistence persistence) {
     this.persistence = persistence;
-    this.lifecycle = lifecycle;
-    this.saveStatus = saveStatus;
+    engine = persistence.engine;
+    lifecycle = persistence.lifecycle;
+    saveStatus = persistence.saveStatus;
     jobs = persistence.jobs;
+    upkeepNanos = engine.ticker().nanos() - UPKEEP_NANOS;
   }
 
   /** Follows the setting {@code appendonly}, whose current value the start has applied. */
@@ -43,18 +40,18 @@ final class PersistenceCron {
 
   /** Applies a change of the setting {@code appendonly}. */
   private void setAppendOnly(boolean on) {
-    AppendOnlyFile aof = persistence.appendOnly();
-    if (aof == null || !lifecycle.state().runsJobs()) {
+    AppendOnlyLog log = persistence.ownLog();
+    if (log == null || !lifecycle.state().runsJobs()) {
       return;
     }
     if (on) {
-      String refusal = aof.isOn() ? null : engine.writeRefusal().lineForReads();
+      String refusal = log.isAppending() ? null : engine.writeRefusal().lineForReads();
       if (refusal != null) { // its first base would replace the old files
         throw new ConfigException("this replica may not serve reads (" + refusal + ")");
       }
       LOG.info("AOF was enabled: the AOF background was scheduled");
       jobs.unschedule(PersistenceJobs.Kind.END);
-      if (!jobs.start(PersistenceJobs.Kind.REWRITE, persistence::rewriteNow)) {
+      if (!jobs.start(PersistenceJobs.Kind.REWRITE, log::rewrite)) {
         jobs.schedule(PersistenceJobs.Kind.REWRITE);
       }
       appends = true;
@@ -62,29 +59,37 @@ final class PersistenceCron {
       appends = false;
       jobs.unschedule(PersistenceJobs.Kind.REWRITE);
       jobs.cancel(PersistenceJobs.Kind.REWRITE);
-      if (!jobs.start(PersistenceJobs.Kind.END, persistence::endAppending)) {
+      if (!jobs.start(PersistenceJobs.Kind.END, log::turnOff)) {
         jobs.schedule(PersistenceJobs.Kind.END);
       }
     }
   }
 
   /** The tick of a server with its own files. */
-  void tick() {
-    AppendOnlyFile aof = persistence.appendOnly();
-    if (aof == null || !lifecycle.state().runsJobs()) {
+  void tick(AppendOnlyLog log) {
+    if (!lifecycle.state().runsJobs()) {
       return;
     }
+    AppendOnlyFile aof = log.aof;
     aof.tick();
+    log.space.tick();
     PersistenceJobs.Kind wanted = jobs.nextScheduled();
     if (wanted == PersistenceJobs.Kind.END || (aof.isOn() && !aof.isWanted())) {
-      jobs.start(PersistenceJobs.Kind.END, persistence::endAppending);
+      jobs.start(PersistenceJobs.Kind.END, log::turnOff);
     } else if (wanted == PersistenceJobs.Kind.SAVE && mayRead()) {
       persistence.saveInBackground(false);
     } else if (wanted == PersistenceJobs.Kind.REWRITE
         || isTimeToRewrite(aof)
         || isTimeToRetryRewriting()) {
-      persistence.rewriteInBackground();
-    } else if (mayRead() && (isTimeToRetrySaving() || isTimeToSave())) {
+      log.rewriteInBackground();
+    } else if (engine.ticker().nanos() - upkeepNanos >= UPKEEP_NANOS
+        && jobs.current() == PersistenceJobs.Kind.NONE
+        && log.known.isDue()
+        && jobs.start(PersistenceJobs.Kind.UPKEEP, log.known::tryToRecord)) {
+      upkeepNanos = engine.ticker().nanos();
+    } else if (mayRead()
+        && !log.displacesSnapshots()
+        && (isTimeToRetrySaving() || isTimeToSave())) {
       persistence.saveInBackground(false);
     }
   }
@@ -108,8 +113,7 @@ final class PersistenceCron {
         && jobs.current() == PersistenceJobs.Kind.NONE
         && (failed
             ? saveStatus.shouldRetryAppending()
-            : (aof.isToBeRewritten() || versions.isBaseBehind())
-                && saveStatus.shouldRewriteAgain());
+            : aof.isToBeRewritten() && saveStatus.shouldRewriteAgain());
   }
 
   private boolean isTimeToRetryRewriting() {

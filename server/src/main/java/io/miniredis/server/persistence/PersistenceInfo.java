@@ -17,10 +17,13 @@ package io.miniredis.server.persistence;
  * @param isAppending whether the append-only file is being written
  * @param appendingFailed whether the append-only file is on but cannot be written
  * @param appendedBytes the size of all append-only files
- * @param baseBytes their size at the last rewrite
+ * @param baseBytes the size of their base
  * @param pendingBytes bytes that are not written yet
  * @param isForcing whether an fsync is running
  * @param timesLate how often commands had to wait for a slow fsync
+ * @param isDiskFull whether the append-only file has no room for writes that add data
+ * @param skipsSnapshots whether save points are skipped, because the append-only file needs the
+ *     room
  */
 public record PersistenceInfo(
     long lastSaveSeconds,
@@ -44,7 +47,9 @@ public record PersistenceInfo(
     long baseBytes,
     long pendingBytes,
     boolean isForcing,
-    long timesLate) {
+    long timesLate,
+    boolean isDiskFull,
+    boolean skipsSnapshots) {
   /** Whether the last rewrite failed. */
   public boolean lastRewriteFailed() {
     return failedRewrites > 0;

@@ -26,6 +26,8 @@ final class PersistenceJobs {
     DIGEST,
     /** Reloads the dataset. */
     LOAD,
+    /** Writes the manifest, or removes a snapshot. */
+    UPKEEP,
     /** Ends the append-only file. */
     END
   }
@@ -109,15 +111,21 @@ final class PersistenceJobs {
     if (current() == kind) {
       return JobStart.ALREADY_RUNNING;
     }
-    boolean wasChecking = current() == Kind.DIGEST;
+    boolean wasUnforeseen = isUnforeseen();
     if (start(kind, work)) {
       return JobStart.STARTED;
     }
-    if (schedules || wasChecking || current() == Kind.DIGEST) { // a user cannot foresee a check
+    if (schedules || wasUnforeseen || isUnforeseen()) {
       schedule(kind);
       return JobStart.SCHEDULED;
     }
     return JobStart.OTHER_JOB_RUNNING;
+  }
+
+  /** Whether the running job is one of which a user does not know. */
+  private boolean isUnforeseen() {
+    Kind kind = current();
+    return kind == Kind.DIGEST || kind == Kind.UPKEEP;
   }
 
   /** Schedules a job for the next tick. */

@@ -160,6 +160,10 @@ final class SaveStatus {
     return null;
   }
 
+  boolean lastRewriteFailed() {
+    return failedRewrites > 0;
+  }
+
   boolean lastSaveFailed() {
     return lastSaveFailed;
   }
@@ -179,7 +183,12 @@ final class SaveStatus {
    * @param changes the number of changes since the start
    * @param aof the append-only file, null if it is off
    */
-  PersistenceInfo info(PersistenceJobs jobs, long changes, @Nullable AppendOnlyFile aof) {
+  PersistenceInfo info(
+      PersistenceJobs jobs,
+      long changes,
+      @Nullable AppendOnlyFile aof,
+      boolean isDiskFull,
+      boolean skipsSnapshots) {
     // In the order of a job's life, so that a job that seems to have ended has its result here.
     boolean isRewriteScheduled = jobs.isScheduled(PersistenceJobs.Kind.REWRITE);
     PersistenceJobs.Kind running = jobs.current();
@@ -205,7 +214,9 @@ final class SaveStatus {
         aof == null ? 0 : aof.baseSize(),
         aof == null ? 0 : aof.pending(),
         aof != null && aof.isForcing(),
-        aof == null ? 0 : aof.timesLate());
+        aof == null ? 0 : aof.timesLate(),
+        aof != null && isDiskFull,
+        skipsSnapshots);
   }
 
   private static long seconds(long nanos) {

@@ -181,8 +181,9 @@ public final class SyncSnapshots {
   private void complete(Replacement replacement, int streamDatabase) {
     boolean appends = engine.config().get(Settings.APPENDONLY);
     try {
-      if (appends) {
-        persistence.resumeAppending();
+      AppendOnlyLog log = persistence.ownLog();
+      if (appends && log != null) {
+        log.resumeAppending();
       }
     } finally {
       replacement.loaded(streamDatabase);
@@ -223,12 +224,19 @@ public final class SyncSnapshots {
       replacement.discard();
       LOG.info("MASTER <-> REPLICA sync: Loading DB in memory");
       RdbLoader.Outcome outcome = read(file, NAME, RdbLoader.Kind.MASTER);
-      persistence.endAppending(); // only now, since the file is still valid for the old data
+      endAppending(); // only now, since the file is still valid for the old data
       persistence.loaded(outcome);
       return outcome;
     } catch (IOException | RuntimeException | Error e) {
       restore(old, replacement);
       throw e;
+    }
+  }
+
+  private void endAppending() {
+    AppendOnlyLog log = persistence.ownLog();
+    if (log != null) {
+      log.turnOff();
     }
   }
 

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Comparator;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,6 +42,17 @@ final class TemporaryDirectory {
 
   synchronized boolean exists() {
     return exists;
+  }
+
+  /** Creates it, unless that has happened. Returns why that has failed, or null. */
+  @Nullable String tryToCreate() {
+    try {
+      create();
+      return null;
+    } catch (IOException e) {
+      return "no 'dir' is set, and a temporary directory cannot be created: "
+          + FileErrors.describe(e);
+    }
   }
 
   /** Creates it for this user alone, unless that has happened. It never adopts an existing one. */

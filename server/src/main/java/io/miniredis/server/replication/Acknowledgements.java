@@ -46,7 +46,7 @@ final class Acknowledgements {
   }
 
   private void followFile(long applied, boolean isDue) {
-    AppendOnlyFile file = persistence.appendOnly();
+    AppendOnlyFile file = persistence.log().file();
     if (file == null || !file.isOn()) {
       fsynced = -1;
       awaited = -1;

@@ -413,7 +413,7 @@ public final class MasterLink {
   /** Whether a crash after a promotion would lose writes, in spite of {@code appendfsync}. */
   private boolean lacksPromisedDurability() {
     return engine.config().get(Settings.APPENDFSYNC) == AppendFsync.ALWAYS
-        && persistence.isWritingFirstAppendOnlyFile();
+        && persistence.log().isWritingFirstBase();
   }
 
   private static void keepAlive(MasterConnection master, CompletableFuture<Boolean> loaded) {
@@ -462,7 +462,7 @@ public final class MasterLink {
         if (isHeld()
             || engine.changeLog().isOverloaded()
             || isHeldBySnapshot()
-            || !persistence.limitAppendOnlyBacklog()) {
+            || !persistence.log().limitBacklog()) {
           pause(WAIT_MILLIS);
           master.expectStream();
           continue;

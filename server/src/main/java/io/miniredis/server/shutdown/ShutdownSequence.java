@@ -332,7 +332,9 @@ public final class ShutdownSequence {
     if (persistence.savesAtEnd() && !persistence.admitFinalSave()) {
       persistence.disableSaveAtEnd();
     }
-    if (engine.busy().isRunning() && !persistence.savesAtEnd() && !persistence.isAppending()) {
+    if (engine.busy().isRunning()
+        && !persistence.savesAtEnd()
+        && !persistence.log().isAppending()) {
       return attempt.end(true, true); // in memory only: killing the script damages nothing
     }
     return attempt.end(shutdownDrain.script(attempt.scriptTimeoutMillis()), false);
@@ -345,7 +347,7 @@ public final class ShutdownSequence {
       return Outcome.CANCELLED;
     }
     // A server that did not ask for the file stops with a snapshot, which its next start loads.
-    if (persistence.isWritingFirstAppendOnlyFile()
+    if (persistence.log().isWritingFirstBase()
         && !(engine.config().appendsByDefault() && saves(options))
         && !options.contains("force")
         && !options.contains("nosave")) {
@@ -355,7 +357,7 @@ public final class ShutdownSequence {
     Attempt attempt = new Attempt(!options.contains("now"));
     if (!saves(options)) {
       persistence.disableSaveAtEnd();
-      if (options.contains("nosave") && engine.busy().isOn() && persistence.isAppending()) {
+      if (options.contains("nosave") && engine.busy().isOn() && persistence.log().isAppending()) {
         ended = true;
         persistence.abandon(attempt.diskTimeoutMillis()); // before half of the script gets in
         return attempt.end(true, true);
@@ -370,7 +372,9 @@ public final class ShutdownSequence {
     boolean quiet = shutdownDrain.script(attempt.scriptTimeoutMillis());
     FinalSaveResult saved =
         quiet ? persistence.saveAtEnd(attempt.diskTimeoutMillis()) : FinalSaveResult.DONE;
-    if (saved == FinalSaveResult.FAILED && !options.contains("force")) {
+    if (saved == FinalSaveResult.FAILED
+        && !options.contains("force")
+        && (options.contains("save") || !persistence.log().keepsAllWrites())) {
       LOG.warn("Error trying to save the DB, can't exit");
       return failed();
     }

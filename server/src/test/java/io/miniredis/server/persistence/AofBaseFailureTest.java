@@ -78,7 +78,7 @@ class AofBaseFailureTest {
 
   private void switchOff() {
     client.send("CONFIG SET appendonly no");
-    Await.until("it is off", () -> !persistence.isAppending());
+    Await.until("it is off", () -> !persistence.log().isAppending());
     settle();
   }
 
@@ -144,7 +144,7 @@ class AofBaseFailureTest {
         "all is durable",
         () -> {
           tick();
-          return persistence.isDurable();
+          return persistence.log().isDurable();
         });
     end();
     assertThat(TestLogs.takeErrors()).isNotEmpty();
@@ -166,7 +166,7 @@ class AofBaseFailureTest {
         "it is tried again",
         () -> {
           tick();
-          return persistence.isDurable();
+          return persistence.log().isDurable();
         });
     end();
   }
@@ -192,7 +192,7 @@ class AofBaseFailureTest {
     client.send("CONFIG SET appendonly yes");
     settle();
     client.send("SET a " + "v".repeat(1000));
-    persistence.flushAppendOnly();
+    persistence.log().flush();
     long before = persistence.info().appendedBytes();
     disk.meanwhile =
         () -> {
@@ -202,7 +202,7 @@ class AofBaseFailureTest {
     settle();
     assertThat(persistence.info().lastRewriteFailed()).isTrue();
     client.send("SET b 1");
-    persistence.flushAppendOnly();
+    persistence.log().flush();
     assertThat(persistence.info().appendedBytes()).isGreaterThan(before);
     end();
   }

@@ -50,14 +50,14 @@ class AofStartupTest {
     persistence.prepare();
     disk.hook(() -> {
       answers.add(client.send("SET k v"));
-      if (persistence.isDurable()) {
+      if (persistence.log().isDurable()) {
         answers.add("durable");
       }
     });
     persistence.start();
     disk.hook(() -> {});
     assertThat(answers).as("while it starts").containsExactly(LOADING);
-    assertThat(persistence.isDurable()).isTrue();
+    assertThat(persistence.log().isDurable()).isTrue();
     assertThat(client.send("EXISTS k before")).isEqualTo(hasSnapshot ? ":1" : ":0");
   }
 
@@ -71,7 +71,7 @@ class AofStartupTest {
     });
     persistence.prepare();
     persistence.start();
-    assertThat(persistence.isAppending()).isFalse();
+    assertThat(persistence.log().isAppending()).isFalse();
     assertThat(client.send("SET k v")).isEqualTo(LOADING);
   }
 
@@ -100,7 +100,7 @@ class AofStartupTest {
     persistence.end();
     disk.beforeReading(() -> fail("it reads what is no longer its own"));
     persistence.start();
-    assertThat(persistence.isAppending()).isFalse();
+    assertThat(persistence.log().isAppending()).isFalse();
   }
 
   /** A later change may have extended the expiry. */
@@ -126,7 +126,7 @@ class AofStartupTest {
     assertThat(client.send("CONFIG SET appendonly no")).isEqualTo("+OK");
     persistence.start();
     assertThat(client.send("GET k")).isEqualTo("1");
-    assertThat(persistence.isAppending()).isFalse();
+    assertThat(persistence.log().isAppending()).isFalse();
   }
 
   @Test

@@ -119,7 +119,7 @@ class AppendOnlySwitchTest {
           "what came before is durable",
           () -> {
             local.engine.serverCron().tick();
-            return persistence.isDurable();
+            return persistence.log().isDurable();
           });
     }
   }
@@ -179,7 +179,7 @@ class AppendOnlySwitchTest {
     settle();
     set("appendfsync", before);
     client.send("SET k 1");
-    persistence.flushAppendOnly();
+    persistence.log().flush();
     set("appendfsync", "always");
     Await.until("it is acknowledged", () -> Replies.mayLeave(local.engine, Need.NONE));
     fsync = "always";

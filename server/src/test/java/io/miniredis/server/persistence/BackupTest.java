@@ -96,7 +96,7 @@ class BackupTest {
     startBackup();
     client.send("INCR n");
     client.send("CONFIG SET appendonly no");
-    Await.until("appending ends", () -> !local.parts().persistence().isAppending());
+    Await.until("appending ends", () -> !local.parts().persistence().log().isAppending());
     client.send("INCR n");
     backup("SEAL");
 

@@ -15,7 +15,6 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -73,12 +72,12 @@ class DataDirectoryTest {
           emptied aof                 | new           | !dump.rdb      | new           | new
           aof turned on later         | !.manifest    | aof            | aof           | aof
           empty aof, copied snapshot  | rdb           | !dump.rdb      | rdb           | rdb
-          both of Redis               | - +           | aof            | !.manifest    | aof
-          aof continued by Redis      | - +           | aof ++         | !.manifest    | aof +
-          aof, snapshot of Redis      | -             | !dump.rdb      | -             | !dump.rdb
+          both of Redis               | - +           | aof +          | !dump.rdb     | aof
+          aof continued by Redis      | - +           | aof +          | !dump.rdb     | aof
+          aof, snapshot of Redis      | -             | aof +          | -             | aof
           no manifest                 | !.base.rdb    | !.base.rdb     | !.base.rdb    | !.base.rdb
           no manifest, snapshot       | !.base.rdb    | !.base.rdb     | !.base.rdb    | !.base.rdb
-          no manifest, newer snapshot | new +         | !.base.rdb     | !.base.rdb    | !.base.rdb
+          no manifest, newer snapshot | !.base.rdb    | !.base.rdb     | !.base.rdb    | !.base.rdb
           unlisted changes            | !1.incr.aof   | !1.incr.aof    | !1.incr.aof   | !1.incr.aof
           unlisted later changes      | !2.incr.aof   | !2.incr.aof    | !2.incr.aof   | !2.incr.aof
           unlisted base               | !1.base.rdb   | !1.base.rdb    | !1.base.rdb   | !1.base.rdb
@@ -99,7 +98,7 @@ class DataDirectoryTest {
           other aof without keys      | - +           | - +            | - +           | - +
           aof of another server       | -             | aof            | aof           | aof
           other aof of another server | -             | -              | -             | -
-          stopped Redis               | - +           | aof            | !.manifest    | aof
+          stopped Redis               | - +           | aof +          | !dump.rdb     | aof
           raft log                    | !raft         | !raft          | -             | -
           raft log, snapshot          | !raft         | !raft          | rdb           | rdb
           raft never admitted         | -             | -              | -             | -
@@ -177,7 +176,8 @@ class DataDirectoryTest {
       }
       case "aof continued by Redis" -> {
         prepare("aof, snapshot of Redis");
-        Files.writeString(manifest, Files.readString(manifest).replaceAll("( type .).*", "$1"));
+        Files.writeString(
+            manifest, Files.readString(manifest).replaceAll("( type .).*|#.*\n", "$1"));
       }
       case "no manifest", "no manifest, snapshot" -> {
         prepare(onDisk.endsWith("snapshot") ? "aof, older snapshot" : "aof");
@@ -255,9 +255,6 @@ class DataDirectoryTest {
             directory.resolve("dump.rdb"),
             "REDIS0003\372\5ctime\0121700000100\376\0\0\1a\1b\377",
             StandardCharsets.ISO_8859_1);
-        Files.setLastModifiedTime(
-            aofs.resolve("appendonly.aof.1.incr.aof"), FileTime.fromMillis(1_700_000_000_000L));
-        Files.setLastModifiedTime(manifest, FileTime.fromMillis(1_700_000_099_990L));
       }
       case "zero-length snapshot" -> Files.createFile(directory.resolve("dump.rdb"));
       case "damaged snapshot" -> Files.writeString(directory.resolve("dump.rdb"), "REDIS0011?");
@@ -462,7 +459,7 @@ class DataDirectoryTest {
 
     assertThat(run(AOF, "SAVE", "GET k")).isEqualTo("aof");
 
-    assertThat(TestLogs.takeWarnings()).anyMatch(line -> line.endsWith("dump.rdb.newer.1"));
+    assertThat(TestLogs.takeWarnings()).anyMatch(line -> line.contains("dump.rdb.newer.1"));
     assertThat(run("preload-file rdb:dump.rdb.newer.1", "GET k")).isEqualTo("new");
   }
 
@@ -492,7 +489,7 @@ class DataDirectoryTest {
     running.prepare();
     running.start();
     other.client().send("SET k theirs");
-    running.flushAppendOnly();
+    running.log().flush();
 
     assertThat(run(NO_AOF, "GET k")).isEqualTo("nil");
     assertThatThrownBy(() -> found(AOF)).hasMessageContaining("another server is still writing");
@@ -588,7 +585,7 @@ class DataDirectoryTest {
     disk.hook(() -> {
       if (disk.exists(base) && hasWritten.compareAndSet(false, true)) {
         local.client().send("SET during rewrite");
-        Await.until("it is written", () -> persistence.appendOnly().pending() == 0);
+        Await.until("it is written", () -> persistence.log().file().pending() == 0);
       }
       images.add(disk.image(random));
     });
@@ -624,7 +621,10 @@ class DataDirectoryTest {
   private static Map<Path, String> contents(Path root) throws IOException {
     Map<Path, String> files = new TreeMap<>();
     try (Stream<Path> all = Files.walk(root)) {
-      for (Path file : all.filter(Files::isRegularFile).toList()) {
+      for (Path file :
+          all.filter(Files::isRegularFile)
+              .filter(it -> !it.toString().endsWith(".reserve"))
+              .toList()) {
         files.put(file, HexFormat.of().formatHex(Files.readAllBytes(file)));
       }
     }

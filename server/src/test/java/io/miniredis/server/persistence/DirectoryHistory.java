@@ -61,6 +61,12 @@ final class DirectoryHistory implements AutoCloseable {
             start(step.replace("-other", ""), "dbfilename other.rdb");
         case "SAVE" -> assertThat(persistence().trySave()).isTrue();
         case "REWRITE" -> run("BGREWRITEAOF");
+        case "FLUSHALL" -> run(step);
+        case "DEL-a" -> run("DEL write-a");
+        case "idle" -> {
+          requireNonNull(server).clock.advance(Duration.ofSeconds(2));
+          awaitJobs();
+        }
         case "OFF" -> run("CONFIG SET appendonly no");
         case "ON" -> run("CONFIG SET appendonly yes");
         case "stop" -> close();
@@ -74,6 +80,7 @@ final class DirectoryHistory implements AutoCloseable {
         case "backup" -> backup = Files.readAllBytes(snapshot);
         case "restore" -> Files.write(snapshot, backup);
         case "rm-snapshot" -> Files.delete(snapshot);
+        case "rm-hidden" -> Files.deleteIfExists(directory.resolve(".appendonlydir.stopped"));
         case "rm-all" -> replaceFiles(Map.of());
         case "mv-snapshot" -> Files.move(snapshot, directory.resolve("other.rdb"));
         case "zeros" -> Files.write(changes, new byte[100_000], StandardOpenOption.APPEND);
@@ -127,7 +134,7 @@ final class DirectoryHistory implements AutoCloseable {
 
   private void write(String name) {
     assertThat(send("SET write-" + name + " 1")).isEqualTo("+OK");
-    persistence().flushAppendOnly();
+    persistence().log().flush();
   }
 
   String send(String command) {
@@ -136,6 +143,7 @@ final class DirectoryHistory implements AutoCloseable {
 
   private void run(String command) {
     assertThat(send(command)).doesNotStartWith("-");
+    persistence().log().flush();
     awaitJobs();
   }
 
@@ -154,7 +162,7 @@ final class DirectoryHistory implements AutoCloseable {
     Await.until(
         "the append-only file is written again",
         () -> {
-          requireNonNull(persistence().appendOnly()).tick();
+          requireNonNull(persistence().log().file()).tick();
           return !persistence().info().appendingFailed();
         });
     requireNonNull(server).clock.advance(Duration.ofSeconds(2));
@@ -179,7 +187,7 @@ final class DirectoryHistory implements AutoCloseable {
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
-  /** The bytes of all files but the locks. */
+  /** The bytes of all files but the locks and the reserve. */
   Map<Path, String> files() throws IOException {
     Map<Path, String> files = new TreeMap<>();
     for (Path file : paths()) {
@@ -190,7 +198,8 @@ final class DirectoryHistory implements AutoCloseable {
 
   private List<Path> paths() throws IOException {
     try (Stream<Path> all = Files.walk(directory)) {
-      return all.filter(file -> Files.isRegularFile(file) && !file.toString().endsWith(".lock"))
+      return all.filter(
+              file -> Files.isRegularFile(file) && !file.toString().matches(".*[.](lock|reserve)"))
           .toList();
     }
   }

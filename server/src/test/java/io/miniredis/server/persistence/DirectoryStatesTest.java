@@ -109,10 +109,12 @@ class DirectoryStatesTest {
           unset a disk-fails b stop                             | !rdb     | !rdb   | ab
           unset a disk-fails b SAVE crash                       | !rdb     | !rdb   | ab
           unset a disk-fails b SAVE disk-recovers c crash       | abc      | abc    | !aof
-          unset a b stop tear                                   | !rdb     | !rdb   | ab
-          unset a b stop tear zeros                             | !rdb     | !rdb   | ab
-          unset a b stop tear no stop                           | !rdb     | !rdb   | ab
-          unset a b stop check-aof                              | a        | a      | ab
+          unset a b SAVE crash tear                             | !rdb     | !rdb   | ab
+          yes a b stop tear                                     | !rdb     | !rdb   | ab
+          yes a b stop tear zeros                               | !rdb     | !rdb   | ab
+          yes a b stop tear no stop                             | !rdb     | !rdb   | ab
+          yes a b stop check-aof                                | a        | a      | ab
+          unset a b SAVE crash check-aof                        | a        | a      | ab
           # a snapshot was copied in after a clean stop
           unset a SAVE backup b stop restore                    | a        | ab     | !aof
           unset a SAVE backup b REWRITE stop restore            | a        | ab     | !aof
@@ -122,7 +124,9 @@ class DirectoryStatesTest {
           no x stop backup rm-all unset stop restore            | x        | !empty | x
           no x stop backup rm-all years-earlier unset a stop restore | x   | !rdb   | x
           unset a stop redis-snapshot                           | r        | a      | !aof
-          years-earlier unset a stop redis-snapshot             | r        | !rdb   | r
+          years-earlier unset a stop redis-snapshot             | r        | a      | r
+          unset a SAVE backup b stop restore rm-hidden          | a        | ab     | !aof
+          unset a SAVE backup FLUSHALL stop restore             | a        | !empty | !aof
           unset a stop redis-snapshot unset b crash             | br       | br     | !aof
           # or after a crash
           no x stop backup rm-all unset a crash restore         | !unclear | a      | !aof
@@ -130,10 +134,14 @@ class DirectoryStatesTest {
           no x stop backup rm-all unset crash restore           | x        | !empty | x
           unset a crash redis-snapshot                          | !unclear | a      | !aof
           unset a stop unset crash redis-snapshot               | !unclear | a      | !aof
-          years-earlier unset a crash redis-snapshot            | !rdb     | !rdb   | r
-          unset a SAVE backup b SAVE crash restore              | ab       | ab     | !aof
+          years-earlier unset a crash redis-snapshot            | !unclear | a      | !aof
+          unset a SAVE backup b SAVE crash restore              | !unclear | ab     | !aof
+          unset a SAVE backup FLUSHALL crash restore            | !unclear | -      | !aof
+          unset a SAVE backup b crash restore                   | ab       | ab     | !aof
           # Redis wrote the append-only file
           redis-stop                                            | !unclear | r      | r
+          redis-stop no stop                                    | !unclear | r      | r
+          redis-stop no a stop                                  | !unclear | !rdb   | ar
           redis-stop rm-snapshot                                | r        | r      | !off
           redis-stop yes a stop                                 | ar       | ar     | ar
           redis-stop yes a SAVE b crash                         | abr      | abr    | !aof
@@ -146,9 +154,29 @@ class DirectoryStatesTest {
           old-stale-aof                                         | ab       | !rdb   | ab
           old-fork                                              | ac       | !rdb   | ac
           years-earlier no x stop backup old-stop restore       | a        | a      | !aof
-          years-earlier old-crash redis-snapshot                | !rdb     | !rdb   | r
+          years-earlier old-crash redis-snapshot                | !unclear | ab     | !aof
+          old-stop no stop                                      | a        | a      | a
           old-crash unset c crash                               | abc      | abc    | !aof
           old-stop unset b stop redis-snapshot                  | r        | ab     | !aof
+          # format 2: these first rows are what its own server does
+          v2-stop                                               | a        | a      | a
+          v2-nosave                                             | ab       | ab     | !aof
+          v2-crash                                              | ab       | ab     | !aof
+          v2-crash-after-save                                   | a        | a      | a
+          v2-crash-after-rewrite                                | abc      | abc    | !aof
+          v2-crash-after-import                                 | ab       | ab     | !aof
+          v2-unchanged-import                                   | a        | a      | a
+          v2-turned-off                                         | ab       | !rdb   | ab
+          v2-ran-without                                        | ab       | !rdb   | ab
+          v2-restored                                           | a        | ab     | !aof
+          v2-older-after-crash                                  | ab       | ab     | !aof
+          v2-stop rm-hidden                                     | a        | a      | a
+          v2-stop no stop no stop                               | a        | a      | a
+          v2-crash-after-save no stop                           | a        | a      | a
+          v2-stop no b stop                                     | ab       | !rdb   | ab
+          v2-stop redis-snapshot                                | r        | a      | !aof
+          v2-stop unset b crash                                 | ab       | ab     | !aof
+          v2-crash unset c stop                                 | abc      | abc    | abc
           # a server with another dbfilename shares the directory
           unset-other x crash                                   | -        | -      | -
           unset-other x stop unset a crash unset-other y crash  | a        | a      | !off
@@ -254,8 +282,77 @@ class DirectoryStatesTest {
     history.play("no a stop unset b crash unset c NOSAVE unset stop no stop unset stop yes stop");
 
     assertThat(TestLogs.takeWarnings()).isEmpty();
-    assertThat(directory.toFile().list())
-        .containsExactlyInAnyOrder("dump.rdb", "appendonlydir", ".appendonlydir.stopped");
+    assertThat(directory.toFile().list()).containsExactlyInAnyOrder("dump.rdb", "appendonlydir");
+  }
+
+  @Test
+  void aNewMemberImportsNoStaleLogOfRedis() throws IOException {
+    history.play("redis-stop no a stop");
+    LocalEngine member = new LocalEngine("dir " + directory, "appendonly yes");
+    assertThat(catchThrowable(() -> member.persistenceOn(Disk.real()).initialData()))
+        .hasMessageContaining(REFUSALS.get("!rdb"));
+    member.close();
+  }
+
+  @ParameterizedTest(name = "{0}; {1}")
+  @CsvSource({
+    "'',                            a DEL-a stop,     false",
+    "'',                            a FLUSHALL crash, false",
+    "'',                            a DEL-a NOSAVE,   true",
+    "appendonly yes,                a FLUSHALL stop,  true",
+    "aof-timestamp-enabled yes,     a FLUSHALL stop,  true",
+    "auto-aof-rewrite-percentage 0, a FLUSHALL stop,  true",
+  })
+  void deletedDataLeavesTheDiskUnlessTheHistoryIsWanted(String setting, String steps, boolean stays)
+      throws IOException {
+    history.start("unset", setting.isEmpty() ? "hz 10" : setting);
+    history.play(steps);
+    assertThat(history.stored().contains("a")).isEqualTo(stays);
+    history.play("unset");
+    assertThat(history.served()).isEqualTo("-");
+  }
+
+  @Test
+  void theFinalSnapshotBecomesTheBaseAsACopy() throws IOException {
+    history.play("unset a stop");
+    Path snapshot = directory.resolve("dump.rdb");
+    Path base = directory.resolve("appendonlydir/appendonly.aof.2.base.rdb");
+    assertThat(base).hasSameBinaryContentAs(snapshot);
+    assertThat(Files.isSameFile(base, snapshot)).isFalse();
+    assertThat(base.resolveSibling("appendonly.aof.2.incr.aof")).isEmptyFile();
+  }
+
+  @Test
+  void restartsDoNotPostponeTheRewriteOfAGrownFile() throws IOException {
+    for (int start = 0; start < 8; start++) {
+      history.start("unset", "auto-aof-rewrite-min-size 64kb");
+      for (int i = 0; i < 50; i++) {
+        history.send("SET k " + "v".repeat(1000));
+      }
+      history.play("a idle NOSAVE");
+    }
+    assertThat(history.files().entrySet())
+        .filteredOn(file -> file.getKey().toString().endsWith(".incr.aof"))
+        .allMatch(file -> file.getValue().length() < 64 << 10);
+  }
+
+  @Test
+  void aPowerCutAtAnyStepOfSavesAndStopsLeavesTheLatestSnapshot() throws IOException {
+    Random random = new Random(Long.getLong("seed", 1));
+    CrashingDisk disk = new CrashingDisk();
+    runOn(disk, "SET n 0");
+    List<Disk> images = new CopyOnWriteArrayList<>();
+    disk.hook(() -> images.add(disk.image(random)));
+    for (String command : List.of("INCR n", "FLUSHALL", "INCR n", "PING")) {
+      runOn(disk, command);
+    }
+    disk.hook(() -> {});
+    assertThat(images).hasSizeGreaterThan(100);
+    for (Disk image : images) {
+      TestLogs.takeWarnings();
+      assertThat(runOn(image, "GET n")).isIn("0", "1", "nil");
+      assertThat(TestLogs.takeWarnings()).noneMatch(line -> line.contains("instead of the append"));
+    }
   }
 
   @Test
@@ -279,6 +376,16 @@ class DirectoryStatesTest {
     assertThat(history.served()).isEqualTo("abc");
   }
 
+  @Test
+  void aServerThatHasChangedItsDbfilenameRestartsUnderTheNewOne() throws IOException {
+    history.start("yes", "enable-protected-configs yes");
+    history.play("a SAVE");
+    history.send("CONFIG SET dbfilename other.rdb");
+    history.play("b SAVE c crash yes-other");
+    assertThat(history.served()).isEqualTo("abc");
+    assertThat(directory.resolve("other.rdb")).exists();
+  }
+
   @ParameterizedTest(name = "{0}")
   @CsvSource({
     "unset a SAVE b crash, ab",
@@ -286,6 +393,10 @@ class DirectoryStatesTest {
     "unset a stop redis-snapshot, r",
     "unset a SAVE backup b stop restore, a",
     "unset-other a SAVE b crash, ab",
+    "v2-crash, ab",
+    "v2-restored, a",
+    "v2-flushed, b",
+    "unset a stop no b stop, ab",
   })
   void aNewMemberImportsWhatTheSingleServerWouldServe(String steps, String writes)
       throws IOException {

@@ -45,7 +45,7 @@ class FailingDiskTest {
   void withEverysecWritesAreRejectedWhileTheDiskIsFull() throws Exception {
     persistence.start();
     assertThat(client.send("SET a 1")).isEqualTo("+OK");
-    persistence.flushAppendOnly();
+    persistence.log().flush();
     disk.broken(true);
     client.send("SET b 2"); // the failure may not be known yet
     Await.until("it is known", () -> client.send("SET b 2").startsWith("-MISCONF"));

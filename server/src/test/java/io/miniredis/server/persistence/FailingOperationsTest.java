@@ -60,7 +60,7 @@ class FailingOperationsTest {
       send("SADD s2 1 2 3");
       boolean failed = disk.hasFailed();
       disk.failAt(Integer.MAX_VALUE);
-      Await.until("all is durable", () -> tick() && persistence.isDurable());
+      Await.until("all is durable", () -> tick() && persistence.log().isDurable());
       pass(); // a snapshot during the failure makes a rewrite due
       assertThat(loaded(disk.image(random))).as("operation %d", operation).isEqualTo(last());
       persistence.disableSaveAtEnd();

@@ -86,7 +86,7 @@ class FullDiskTest {
     for (int i = 0; i < 200; i++) {
       send("SET key" + i + " " + Long.toHexString(random.nextLong()));
     }
-    persistence.flushAppendOnly();
+    persistence.log().flush();
     disk.capacity = disk.used() + bytes;
   }
 
@@ -168,7 +168,7 @@ class FullDiskTest {
     assertThat(disk.list(directory)).noneMatch(name -> name.endsWith("-base"));
     awaitWritesAccepted();
     assertThat(send("SET a 1")).isEqualTo("+OK");
-    persistence.flushAppendOnly();
+    persistence.log().flush();
     assertThat(afterKill("GET a")).isEqualTo("1");
   }
 
@@ -180,7 +180,7 @@ class FullDiskTest {
     assertThat(send("INCR a")).startsWith(FULL);
     awaitWritesAccepted();
     send("INCR a");
-    persistence.flushAppendOnly();
+    persistence.log().flush();
     assertThat(afterKill("GET a")).isEqualTo("2");
   }
 

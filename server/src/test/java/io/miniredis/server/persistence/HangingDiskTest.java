@@ -50,7 +50,7 @@ class HangingDiskTest {
 
     assertThat(persistence.saveAtEnd(PATIENCE_MILLIS)).isEqualTo(FinalSaveResult.STUCK);
     assertThat(persistence.end(10_000)).isFalse();
-    assertThat(persistence.isAppending()).isFalse();
+    assertThat(persistence.log().isAppending()).isFalse();
     releaseDisk();
     local.close();
     assertThat(TestLogs.takeErrors()).anyMatch(line -> line.contains("nothing was written for 50"));

@@ -62,7 +62,7 @@ class PersistenceJobsTest {
     persistence.start();
     disk.stickFor("mini-redis-save");
     client.sendAndResume("BGSAVE"); // the end of the file waits for it
-    persistence.appendOnly().stopUntilNewBase(new IOException("No space left on device"));
+    persistence.log().file().stopUntilNewBase(new IOException("No space left on device"));
     client.send("CONFIG SET stop-writes-on-bgsave-error no");
     assertThat(client.send("SET k 1")).startsWith("-MISCONF");
 
@@ -162,6 +162,6 @@ class PersistenceJobsTest {
     disk.stickFor("mini-redis-save");
     client.sendAndResume("BGSAVE");
     client.send("CONFIG SET appendonly yes");
-    assertThat(persistence.isWritingFirstAppendOnlyFile()).isTrue();
+    assertThat(persistence.log().isWritingFirstBase()).isTrue();
   }
 }

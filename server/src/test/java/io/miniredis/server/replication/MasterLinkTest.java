@@ -488,7 +488,7 @@ class MasterLinkTest extends ReplicationTestBase {
       persistence = client.send("INFO", "persistence");
     } while (persistence.contains("\nloading:1"));
 
-    assertThat(EngineAccess.parts(replica).persistence().isAppending()).isTrue();
+    assertThat(EngineAccess.parts(replica).persistence().log().isAppending()).isTrue();
     assertThat(persistence).contains("aof_enabled:1");
   }
 

@@ -58,7 +58,7 @@ public final class WatchedDisk implements Disk {
 
   public WatchedDisk(Disk disk, Path logDirectory, LongSupplier nanoTime) {
     this.disk = disk;
-    reserve = new DiskReserve(disk, logDirectory.resolveSibling(""));
+    reserve = new DiskReserve(disk, logDirectory.resolveSibling("reserve"), () -> {});
     this.logDirectory = logDirectory;
     this.nanoTime = nanoTime;
     checkedNanos = nanoTime.getAsLong();

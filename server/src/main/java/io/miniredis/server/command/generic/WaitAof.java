@@ -66,7 +66,7 @@ final class WaitAof implements Command {
     if (cluster.get().waitForReplicas(call, replicas, timeout, WaitAof::replyInCluster)) {
       return;
     }
-    AppendOnlyFile local = persistence.appendOnly();
+    AppendOnlyFile local = persistence.log().file();
     AppendOnlyFile file = here == 1 ? required(local) : null;
     long position = local == null ? 0 : local.position();
     long offset = feeds.writtenOffset();

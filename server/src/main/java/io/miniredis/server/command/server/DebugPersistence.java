@@ -104,7 +104,7 @@ final class DebugPersistence {
     cluster.get().refuseWithLog("DEBUG LOADAOF");
     changeLog.commit(); // the earlier writes of a transaction, which the files must have
     try {
-      persistence.reloadAppendOnly();
+      persistence.log().reload();
     } catch (IOException e) {
       LOG.warn("DEBUG LOADAOF: {}", e.getMessage());
       throw AOF_NOT_LOADED;

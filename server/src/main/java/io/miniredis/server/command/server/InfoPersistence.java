@@ -74,7 +74,9 @@ final class InfoPersistence {
         .put("aof_rewrites", info.rewrites())
         .put("aof_rewrites_consecutive_failures", info.failedRewrites())
         .put("aof_last_write_status", status(info.appendingFailed()))
-        .put("aof_last_cow_size", snapshotProgress.lastBasePeak());
+        .put("aof_last_cow_size", snapshotProgress.lastBasePeak())
+        .put("aof_disk_full", info.isDiskFull() ? 1 : 0)
+        .put("rdb_save_points_skipped", info.skipsSnapshots() ? 1 : 0);
   }
 
   /** The fields of the scheduled backups, which the metrics have too. They need no lock. */

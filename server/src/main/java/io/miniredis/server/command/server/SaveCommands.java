@@ -110,10 +110,8 @@ final class SaveCommands {
    * error.
    */
   void rewriteInBackground(Call call) {
-    persistence.requireAppendOnlyFile("BGREWRITEAOF");
     awaitCleanup(call);
-    JobStart begun =
-        call.isNested() ? persistence.rewriteLater() : persistence.rewriteInBackground();
+    JobStart begun = persistence.rewriteInBackground(call.isNested());
     if (begun == JobStart.ALREADY_RUNNING) {
       throw BGREWRITEAOF_ALREADY;
     }

@@ -46,7 +46,7 @@ public record ServerParts(
     if (config.hasTemporaryDirectory()) {
       return "everything";
     }
-    if (persistence.hasWholeAppendOnlyFile()) { // a write to a queue waits for its fsync
+    if (persistence.log().isWhole()) { // a write to a queue waits for its fsync
       return config.get(Settings.APPENDFSYNC) == AppendFsync.NO ? "since-fsync" : "nothing";
     }
     return config.get(Settings.SAVE).isEmpty() ? "everything" : "since-snapshot";

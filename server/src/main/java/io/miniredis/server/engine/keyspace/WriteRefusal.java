@@ -18,6 +18,8 @@ public final class WriteRefusal {
   private static final String LOG_FULL =
       "MISCONF The disks of the group have no space left for the Raft log; free or add disk space";
 
+  private static final String AOF_FULL =
+      "MISCONF The disk has no space left for the append-only file; free or add disk space";
   private static final String MASTER_DOWN =
       "MASTERDOWN Link with MASTER is down and replica-serve-stale-data is set to 'no'.";
   private static final String HALF_TRANSACTION =
@@ -52,7 +54,7 @@ public final class WriteRefusal {
     update();
   }
 
-  /** Sets whether the log of a group has no room even for deletions. */
+  /** Sets whether the log has no room even for deletions. */
   public void logIsFull(boolean isFull) {
     if (isFull != logIsFull) {
       logIsFull = isFull;
@@ -109,7 +111,7 @@ public final class WriteRefusal {
       return lineOfRole(false);
     }
     if (logIsFull) {
-      return LOG_FULL;
+      return conditions.has(ServerConditions.RAFT_LOG) ? LOG_FULL : AOF_FULL;
     }
     return lacksReplicas() ? NO_REPLICAS : null;
   }

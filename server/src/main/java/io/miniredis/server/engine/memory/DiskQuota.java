@@ -6,9 +6,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Keeps the writes of a leader within the free disk space of its group. The group measures its
- * disks several times per second, and each time issues a new {@link Grant}, which this class
- * enforces. It is checked at the same points as the {@link MemoryBudget}. Thread-safe.
+ * Keeps writes within the free disk space of a server with a log, or of a leader's group. The disks
+ * are measured several times per second, and each measurement issues a new {@link Grant}, which
+ * this class enforces. It is checked at the same points as the {@link MemoryBudget}. Thread-safe.
  */
 public final class DiskQuota {
   /**
@@ -17,16 +17,7 @@ public final class DiskQuota {
    */
   public static final int LARGE = 64 << 10;
 
-  /** The error line for a command with the flag {@code denyoom} while the disks are full. */
-  public static final String FULL =
-      "OOM command not allowed when the disks of the group are full (alarm disk-full); delete"
-          + " keys, or free or add disk space";
-
-  /** The error line for a write that would not fit even after a compaction of the log. */
-  public static final String TOO_LARGE =
-      "OOM the write is too large for the space that is left on the disks of the group; delete"
-          + " keys, or free or add disk space";
-
+  private static final String ADVICE = "; delete keys, or free or add disk space";
   private static final long UNLIMITED = 1L << 60;
 
   /**
@@ -79,6 +70,18 @@ public final class DiskQuota {
     conditions.update(ServerConditions.DISK_FULL, this::isFull);
     conditions.update(ServerConditions.LOG_FULL, this::isSpent);
     return hasWaiters.getAndSet(false);
+  }
+
+  /**
+   * Lets writes wait for the next grant, because the disk has less room than was measured. The
+   * deletions on a disk that is known to be full go on.
+   */
+  public void revoke() {
+    Limits now = limits;
+    if (!now.grant.isFull) {
+      limits = new Limits(now.grant, logged.get(), now.stored);
+      conditions.update(ServerConditions.LOG_FULL, this::isSpent);
+    }
   }
 
   /**
@@ -141,9 +144,29 @@ public final class DiskQuota {
     return false;
   }
 
-  /** Whether a write of this size must be refused. */
+  /** Whether a write of this size must be refused. A replica cannot refuse those of its master. */
   public boolean isTooLarge(long bytes) {
-    return bytes >= LARGE && bytes > limits.grant.largest;
+    return bytes >= LARGE
+        && bytes > limits.grant.largest
+        && (isOfGroup() || !conditions.has(ServerConditions.REPLICA));
+  }
+
+  private boolean isOfGroup() {
+    return conditions.has(ServerConditions.RAFT_LOG);
+  }
+
+  /** The error line for a write that would not fit even after a compaction of the log. */
+  public String tooLargeError() {
+    return "OOM the write is too large for the space that is left on the "
+        + (isOfGroup() ? "disks of the group" : "disk")
+        + ADVICE;
+  }
+
+  /** The error line for a command with the flag {@code denyoom} while {@link #isFull}. */
+  String fullError() {
+    return "OOM command not allowed when the "
+        + (isOfGroup() ? "disks of the group are full (alarm disk-full)" : "disk is full")
+        + ADVICE;
   }
 
   /**
@@ -152,7 +175,7 @@ public final class DiskQuota {
    */
   void require(long bytes) {
     if (isTooLarge(bytes)) {
-      throw CommandError.of(TOO_LARGE);
+      throw CommandError.of(tooLargeError());
     }
   }
 

@@ -475,7 +475,7 @@ public final class MemoryBudget {
    */
   public String excessError() {
     if (disk.isFull()) {
-      return DiskQuota.FULL;
+      return disk.fullError();
     }
     return isLimitedByMaxmemory()
         ? "OOM command not allowed when used memory > 'maxmemory'."

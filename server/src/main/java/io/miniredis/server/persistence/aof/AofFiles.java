@@ -3,6 +3,7 @@ package io.miniredis.server.persistence.aof;
 import io.miniredis.server.config.type.TextFile;
 import io.miniredis.server.persistence.disk.DataException;
 import io.miniredis.server.persistence.disk.Disk;
+import io.miniredis.server.persistence.disk.DiskReserve;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
@@ -28,12 +29,21 @@ final class AofFiles {
   private final Disk disk;
   private final Path directory;
   private final String name;
+  private final DiskReserve reserve;
   private volatile @Nullable AofManifest lastWritten;
 
   /**
    * @param name the base name of the files
    */
   AofFiles(Disk disk, Path directory, String name) {
+    this(disk, directory, name, () -> {});
+  }
+
+  /**
+   * @param onFullDisk runs before a write gets space from the reserve
+   */
+  AofFiles(Disk disk, Path directory, String name, Runnable onFullDisk) {
+    reserve = new DiskReserve(disk, directory.resolve(name + ".reserve"), onFullDisk);
     this.disk = disk;
     this.directory = directory;
     this.name = name;
@@ -41,6 +51,15 @@ final class AofFiles {
 
   Path directory() {
     return directory;
+  }
+
+  DiskReserve reserve() {
+    return reserve;
+  }
+
+  /** Opens a file for changes or a manifest, which may use up the reserve. */
+  Disk.Appender append(Path file) throws IOException {
+    return reserve.append(file, 0);
   }
 
   Path path(AofManifest.Entry entry) {
@@ -61,7 +80,7 @@ final class AofFiles {
     if (manifest != null || !disk.exists(oldFile())) {
       return manifest;
     }
-    return new AofManifest(new AofManifest.Entry(name, 1, false), List.of(), List.of());
+    return new AofManifest(new AofManifest.Entry(name, 1, false), List.of(), List.of(), null);
   }
 
   /**
@@ -99,7 +118,7 @@ final class AofFiles {
 
   /** Creates an empty incremental file, replacing a leftover of a failed rewrite. */
   Disk.Appender begin(AofManifest.Entry entry) throws IOException {
-    Disk.Appender file = disk.append(directory.resolve(entry.name()));
+    Disk.Appender file = append(directory.resolve(entry.name()));
     if (file.size() > 0) {
       file.truncate(0);
       file.force();
@@ -146,7 +165,7 @@ final class AofFiles {
   void writeManifest(AofManifest manifest) throws IOException {
     Path fresh = directory.resolve("temp-" + name + ".manifest");
     disk.delete(fresh);
-    try (Disk.Appender out = disk.append(fresh)) {
+    try (Disk.Appender out = append(fresh)) {
       out.write(ByteBuffer.wrap(manifest.text().getBytes(StandardCharsets.UTF_8)));
       out.force();
     }
@@ -174,7 +193,7 @@ final class AofFiles {
 
   /** Appends a comment line to an incremental file, and fsyncs all of it. */
   void appendLine(AofManifest.Entry entry, String line) throws IOException {
-    try (Disk.Appender out = disk.append(path(entry))) {
+    try (Disk.Appender out = append(path(entry))) {
       out.write(ByteBuffer.wrap(line.getBytes(StandardCharsets.US_ASCII)));
       out.force();
     }

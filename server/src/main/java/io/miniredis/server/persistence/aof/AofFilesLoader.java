@@ -161,7 +161,8 @@ final class AofFilesLoader {
   private static String badFormat(String problem) {
     return "Bad file format reading the append only file: "
         + problem
-        + ". check-aof --fix truncates the file to its intact part";
+        + ". check-aof --fix truncates the file to its intact part. A copy of a running server's"
+        + " files is intact only if auto-aof-rewrite-percentage was 0 meanwhile";
   }
 
   private static DataException refusal(Path file, AofDamage damage, long size) {

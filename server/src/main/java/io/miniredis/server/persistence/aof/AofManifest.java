@@ -24,8 +24,10 @@ import org.jspecify.annotations.Nullable;
  * @param base null if there is none: then the incremental files contain everything
  * @param changes the incremental files; empty only for a new server
  * @param old the files to delete
+ * @param record null in the manifests of Redis, of backups, and of formats 1 and 2
  */
-record AofManifest(@Nullable Entry base, List<Entry> changes, List<Entry> old) {
+record AofManifest(
+    @Nullable Entry base, List<Entry> changes, List<Entry> old, @Nullable AofRecord record) {
 
   private static final String CHECKSUM = " checksum crc64:";
   // either word suffices, since the other one may be damaged
@@ -35,7 +37,7 @@ record AofManifest(@Nullable Entry base, List<Entry> changes, List<Entry> old) {
   private static final String END = "end";
   private static final String MARKED = "marked";
 
-  static final AofManifest EMPTY = new AofManifest(null, List.of(), List.of());
+  static final AofManifest EMPTY = new AofManifest(null, List.of(), List.of(), null);
 
   /**
    * A file, without its directory.
@@ -77,7 +79,7 @@ record AofManifest(@Nullable Entry base, List<Entry> changes, List<Entry> old) {
   AofManifest withChanges(Entry next) {
     List<Entry> more = new ArrayList<>(changes);
     more.add(next);
-    return new AofManifest(base, List.copyOf(more), old);
+    return new AofManifest(base, List.copyOf(more), old, record);
   }
 
   /**
@@ -93,19 +95,23 @@ record AofManifest(@Nullable Entry base, List<Entry> changes, List<Entry> old) {
     for (Entry entry : changes) {
       (entry.number < firstChanges ? gone : left).add(entry);
     }
-    return new AofManifest(next, List.copyOf(left), List.copyOf(gone));
+    return new AofManifest(next, List.copyOf(left), List.copyOf(gone), record);
   }
 
   /** Returns a manifest whose last incremental file will get an end mark. */
   AofManifest withLastMarked() {
     Entry last = changes.getLast();
-    return new AofManifest(base, changes.subList(0, changes.size() - 1), old)
+    return new AofManifest(base, changes.subList(0, changes.size() - 1), old, record)
         .withChanges(new Entry(last.name, last.number, true));
   }
 
   /** Returns a manifest without the history files. */
   AofManifest withoutOld() {
-    return new AofManifest(base, changes, List.of());
+    return new AofManifest(base, changes, List.of(), record);
+  }
+
+  AofManifest with(@Nullable AofRecord next) {
+    return new AofManifest(base, changes, old, next);
   }
 
   /** Formats the manifest for its file. */
@@ -116,7 +122,7 @@ record AofManifest(@Nullable Entry base, List<Entry> changes, List<Entry> old) {
     }
     old.forEach(entry -> line(text, entry, 'h'));
     changes.forEach(entry -> line(text, entry, 'i'));
-    return withChecksum(text.toString());
+    return withChecksum(text + (record == null ? "" : record.line()));
   }
 
   private static String withChecksum(String text) {
@@ -152,10 +158,12 @@ record AofManifest(@Nullable Entry base, List<Entry> changes, List<Entry> old) {
     Entry base = null;
     List<Entry> changes = new ArrayList<>();
     List<Entry> old = new ArrayList<>();
+    AofRecord record = null;
     int number = 0;
     for (String line : text.lines().toList()) {
       number++;
       if (line.startsWith("#")) {
+        record = record == null ? AofRecord.parse(line) : record;
         continue;
       }
       if (line.length() > MAX_LINE_LENGTH) {
@@ -188,7 +196,7 @@ record AofManifest(@Nullable Entry base, List<Entry> changes, List<Entry> old) {
       throw new ManifestException(
           number, "Invalid AOF manifest file format: the line is not terminated");
     }
-    return new AofManifest(base, List.copyOf(changes), List.copyOf(old));
+    return new AofManifest(base, List.copyOf(changes), List.copyOf(old), record);
   }
 
   /** Whether the checksum is right, or absent as in Redis's manifests. */

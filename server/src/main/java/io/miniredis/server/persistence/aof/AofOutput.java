@@ -65,9 +65,9 @@ final class AofOutput {
     return fileSize;
   }
 
-  /** A number of bytes that the files after the current base have, even after a power failure. */
-  long syncedBytes() {
-    return isFileNeeded() ? syncedBytes : 0;
+  /** The fsynced bytes of the file with this number; 0 if that has not begun yet. */
+  long syncedBytes(long number) {
+    return fileNumber == number ? syncedBytes : 0;
   }
 
   /** Skips the files before the one of this number: a durable base contains their changes. */
@@ -182,6 +182,11 @@ final class AofOutput {
   /** Writes zeros after the end of the file, so that the next fsyncs are faster. */
   void prewrite() {
     prewriter.prewrite(file, fileSize);
+  }
+
+  /** Removes the prewritten zeros. */
+  void removeZeros() throws IOException {
+    prewriter.removeZeros(file, fileSize);
   }
 
   /** Completes the current file durably, and continues in the one that follows it. */

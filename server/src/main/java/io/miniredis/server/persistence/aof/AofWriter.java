@@ -51,6 +51,9 @@ final class AofWriter implements ChangeLog.Follower {
     /** More changes are written or durable, or a wait for them has ended in another way. */
     void progressed();
 
+    /** Changes of this size are about to be written. The change log is locked. */
+    default void appended(int bytes) {}
+
     /** A write or fsync failed. */
     void failed(IOException e);
 
@@ -91,7 +94,7 @@ final class AofWriter implements ChangeLog.Follower {
   private final ReentrantLock writing = new ReentrantLock();
 
   private final AtomicLong awaited = new AtomicLong(); // replies wait for an fsync up to here
-  private volatile long wantedDurable; // a snapshot has asked for an fsync up to here
+  private volatile long lastFile; // the number of the file that gets the latest changes
   private volatile long durable;
   private volatile long safeSince; // everything appended before this time is durable
   private volatile boolean late; // safeSince is too long ago
@@ -147,11 +150,20 @@ final class AofWriter implements ChangeLog.Follower {
     return owner.isSaving() && config.get(Settings.NO_APPENDFSYNC_ON_REWRITE);
   }
 
+  /**
+   * Whether rewrites are off, as during a backup of the live files. They must then only grow: a
+   * copy that has read prewritten zeros would have them amid its data.
+   */
+  private boolean mayBeCopied() {
+    return config.integer(Settings.AUTO_AOF_REWRITE_PERCENTAGE) == 0;
+  }
+
   // ---- the change log, under its lock
 
   @Override
   public void append(byte[] bytes, int offset, int length) {
     buffer.append(bytes, offset, length);
+    owner.appended(length);
     if (idle || pending() > Math.min(LARGE_BACKLOG, maxPending)) {
       wakeUp();
     }
@@ -175,6 +187,7 @@ final class AofWriter implements ChangeLog.Follower {
    */
   long continueIn(Disk.Appender next) {
     long number = buffer.continueIn(next);
+    lastFile = number;
     wakeUp();
     return number;
   }
@@ -269,25 +282,9 @@ final class AofWriter implements ChangeLog.Follower {
     return durable;
   }
 
-  /**
-   * Asks for an fsync of the changes so far, and waits two seconds at most for it.
-   *
-   * @return a number of bytes that the incremental files after the current base have, even after a
-   *     power cut
-   */
+  /** The fsynced bytes of the file that gets the latest changes. */
   long syncedBytes() {
-    long wanted = position();
-    wantedDurable = wanted;
-    wakeUp();
-    long begin = ticker.nanos();
-    while (durable < wanted
-        && failure() == null
-        && !closing
-        && !defersFsync()
-        && ticker.nanos() - begin < MAX_UNSAFE_NANOS) {
-      LockSupport.parkNanos(POLL_NANOS);
-    }
-    return output.syncedBytes();
+    return output.syncedBytes(lastFile);
   }
 
   /** The size of the current file in bytes. */
@@ -530,6 +527,9 @@ final class AofWriter implements ChangeLog.Follower {
       if (fatal != null) {
         throw fatal;
       }
+      if (mayBeCopied()) {
+        output.removeZeros();
+      }
       while (!write()) {
         owner.progressed();
         forcing = true;
@@ -544,8 +544,7 @@ final class AofWriter implements ChangeLog.Follower {
   private boolean isDue(long now) {
     // unsigned, in case the clock went back
     boolean isSecondOver = Long.compareUnsigned(now - lastForce, SECOND) >= 0;
-    return (durable < wantedDurable || (policy() == AppendFsync.EVERYSEC && isSecondOver))
-        && !defersFsync();
+    return policy() == AppendFsync.EVERYSEC && isSecondOver && !defersFsync();
   }
 
   /**
@@ -556,7 +555,7 @@ final class AofWriter implements ChangeLog.Follower {
    */
   private void fsync(long begin, boolean isAwaited) throws IOException {
     forcing = true;
-    if (isAwaited && output.needsZeros()) {
+    if (isAwaited && !mayBeCopied() && output.needsZeros()) {
       writing.lock();
       try {
         output.prewrite();

@@ -1,9 +1,11 @@
 package io.miniredis.server.persistence.aof;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.config.type.AppendFsync;
 import io.miniredis.server.engine.Engine;
 import io.miniredis.server.persistence.disk.Disk;
+import io.miniredis.server.persistence.disk.DiskReserve;
 import io.miniredis.server.persistence.disk.LoadLimit;
 import java.io.IOException;
 import java.nio.channels.SeekableByteChannel;
@@ -40,11 +42,14 @@ public final class AppendOnlyFile {
         throws IOException;
   }
 
-  /** A base file that is being written. */
-  public interface Base extends AutoCloseable {
+  /** The bytes of a base file. */
+  public interface Content {
     /** Writes and fsyncs the base. */
     void write(Disk.Appender out) throws IOException;
+  }
 
+  /** A base file that is being written. */
+  public interface Base extends Content, AutoCloseable {
     @Override
     void close();
   }
@@ -63,7 +68,23 @@ public final class AppendOnlyFile {
 
     /** Changes are written again after a failure. */
     default void recovered() {}
+
+    /**
+     * The record for the manifest with the last base.
+     *
+     * @param isEnded whether no changes follow that base
+     */
+    default @Nullable AofRecord recordOfBase(boolean isEnded) {
+      return null;
+    }
   }
+
+  /**
+   * The bytes of the files on the disk.
+   *
+   * @param passing those that the running rewrite adds or is about to delete
+   */
+  public record Sizes(long base, long changes, long passing) {}
 
   private static final Logger LOG = LoggerFactory.getLogger(AppendOnlyFile.class);
   private static final int PERCENT = 100;
@@ -78,7 +99,8 @@ public final class AppendOnlyFile {
   private volatile @Nullable AofWriter writer;
   private volatile boolean complete; // the files contain all earlier changes
   private volatile long closedBytes; // size of all files but the current one
-  private volatile long bytesAtRewrite;
+  private volatile long baseBytes;
+  private volatile long currentFile; // the sequence number of the file that gets the changes
   private volatile long timesLateBefore; // of earlier writers
   // of an earlier writer, until a new base is complete
   private volatile @Nullable IOException failure;
@@ -98,9 +120,11 @@ public final class AppendOnlyFile {
         new AofFiles(
             disk,
             directory.resolve(engine.config().get(Settings.APPENDDIRNAME)),
-            engine.config().get(Settings.APPENDFILENAME));
+            engine.config().get(Settings.APPENDFILENAME),
+            engine.memory().disk()::revoke);
     this.foreign = new ForeignFiles(disk, files);
     engine.config().onChange(Settings.APPENDFSYNC, policy -> applyFsyncPolicy());
+    engine.config().onChange(Settings.AUTO_AOF_REWRITE_PERCENTAGE, percentage -> wakeWriter());
     engine.config().onChange(Settings.APPENDONLY, this::switchReplies);
   }
 
@@ -168,8 +192,10 @@ public final class AppendOnlyFile {
     manifest = files.deleteOld(manifest);
     boolean continues = !manifest.changes().isEmpty();
     Disk.Appender file = continues ? openLast() : openNext();
-    bytesAtRewrite = files.bytes(manifest);
-    closedBytes = bytesAtRewrite - file.size();
+    AofManifest.Entry base = manifest.base();
+    baseBytes = base == null ? 0 : files.size(base);
+    closedBytes = files.bytes(manifest) - file.size();
+    currentFile = manifest.lastChanges();
     AofWriter made =
         new AofWriter(engine, new WriterOwner(), files.directory(), file, lastPosition);
     if (!tail.hasFsyncMark()) {
@@ -193,7 +219,7 @@ public final class AppendOnlyFile {
       manifest = manifest.withLastMarked();
       files.writeManifest(manifest);
     }
-    return disk.append(files.path(last));
+    return files.append(files.path(last));
   }
 
   /** Adds an empty incremental file to the manifest. */
@@ -240,8 +266,9 @@ public final class AppendOnlyFile {
     Path changes = files.temporary("changes");
     AofWriter made =
         new AofWriter(
-            engine, new WriterOwner(), files.directory(), disk.append(changes), lastPosition);
+            engine, new WriterOwner(), files.directory(), files.append(changes), lastPosition);
     closedBytes = 0;
+    currentFile = next.number();
     complete = false;
     boolean done = false;
     begin(made);
@@ -285,11 +312,29 @@ public final class AppendOnlyFile {
   public void writeOnce() throws IOException {
     AofManifest.Entry next = firstAfterNewBase();
     try (Base base = bases.begin(() -> {})) {
-      AofManifest.Entry written = write(base);
-      files.begin(next).close();
-      disk.forceDirectory(files.directory());
-      activate(written, manifest.withChanges(next), next.number());
+      endWith(base, next);
     }
+  }
+
+  /**
+   * Replaces the files, which are {@linkplain #end ended}, by a copy of a snapshot with the same
+   * data. It is no hard link, since a {@code cp} onto the snapshot would overwrite both.
+   */
+  public void replaceBy(Path snapshot) throws IOException {
+    endWith(out -> disk.copy(snapshot, out), firstAfterNewBase());
+  }
+
+  private void endWith(Content base, AofManifest.Entry next) throws IOException {
+    AofManifest.Entry written = write(base);
+    files.begin(next).close();
+    disk.forceDirectory(files.directory());
+    activate(written, manifest.withChanges(next), next.number());
+  }
+
+  /** Replaces the record in the manifest, durably. */
+  public void write(AofRecord record) throws IOException {
+    manifest = manifest.with(record); // first, since a failed write may have replaced the file
+    files.writeManifest(manifest);
   }
 
   /** Rewrites the file: writes all data as a new base, and appends later changes to a new file. */
@@ -333,6 +378,7 @@ public final class AppendOnlyFile {
           long bytes = current.fileSize() + current.pending();
           engine.changeLog().betweenUnits(() -> number.set(current.continueIn(file)));
           closedBytes += bytes;
+          currentFile = manifest.lastChanges();
         };
     try {
       return bases.begin(moment);
@@ -343,10 +389,10 @@ public final class AppendOnlyFile {
   }
 
   /** Writes a base, and gives it its name durably. */
-  private AofManifest.Entry write(Base base) throws IOException {
+  private AofManifest.Entry write(Content base) throws IOException {
     Path fresh = files.temporary("base");
     disk.delete(fresh);
-    try (Disk.Appender out = disk.append(fresh)) {
+    try (Disk.Appender out = files.reserve().append(fresh, DiskReserve.LAST_BYTES)) {
       base.write(out);
     } catch (IOException | RuntimeException | Error e) {
       try {
@@ -368,12 +414,12 @@ public final class AppendOnlyFile {
   /** Makes a new base and the incremental files from {@code firstChanges} on the current ones. */
   private void activate(AofManifest.Entry base, AofManifest before, long firstChanges)
       throws IOException {
-    AofManifest after = before.withBase(base, firstChanges);
+    AofManifest after = before.withBase(base, firstChanges).with(owner.recordOfBase(!isOn()));
     files.writeManifest(after);
     manifest = after;
     foreign.rewritten();
     closedBytes = files.size(base);
-    bytesAtRewrite = closedBytes;
+    baseBytes = closedBytes;
     files.deleteFirstMark();
     if (!engine.config().get(Settings.AOF_DISABLE_AUTO_GC)) {
       manifest = files.deleteOld(after);
@@ -383,14 +429,19 @@ public final class AppendOnlyFile {
   /**
    * Stops appending because {@code appendonly} is off or the server ends. Clears an earlier
    * failure.
+   *
+   * @return false if there was one
    */
-  public void end() {
+  @CanIgnoreReturnValue
+  public boolean end() {
     stop();
+    boolean isWritten = failure == null;
     failure = null;
     if (!isWanted()) {
       switchReplies(false);
     }
     fsyncWaiters.reached(Long.MAX_VALUE); // releases waiters although nothing is durable
+    return isWritten;
   }
 
   /** Stops appending because the files lack data that later changes depend on. */
@@ -434,14 +485,59 @@ public final class AppendOnlyFile {
     }
   }
 
+  /** Whether the files have all changes so far, or will as soon as those are written. */
+  public boolean isIntact() {
+    return isOn() && complete && failure() == null && !lacksFile();
+  }
+
   /**
-   * Makes the changes so far durable, if the disk does that soon.
+   * Waits until the changes so far are durable.
    *
-   * @return the least size of the incremental files from now on, until the next base
+   * @return an offset before which the files have them all; null unless they are {@linkplain
+   *     #isIntact intact}
    */
-  public long syncedBytes() {
+  public AofRecord.@Nullable Offset sync() {
     AofWriter current = writer;
-    return current == null || !complete ? 0 : current.syncedBytes();
+    if (current == null || !isIntact()) {
+      return null;
+    }
+    long position = current.position();
+    current.awaitFsync();
+    return isDurable(position) ? new AofRecord.Offset(currentFile, current.syncedBytes()) : null;
+  }
+
+  /** The files as they are on the disk; null if there are none. */
+  public @Nullable StoredAof stored() throws IOException {
+    return StoredAof.find(disk, files.directory(), engine.config().get(Settings.APPENDFILENAME));
+  }
+
+  public Path directory() {
+    return files.directory();
+  }
+
+  /** The space that is set aside for the changes on a full disk. */
+  public DiskReserve reserve() {
+    return files.reserve();
+  }
+
+  /** Measures the files, from any thread. */
+  public Sizes sizes(boolean isRewriting) throws IOException {
+    AofManifest now = manifest;
+    long passing = 0;
+    if (isRewriting) {
+      passing = disk.sizeIfAny(files.temporary("base")) + sizeOf(List.of(files.nextBase(now)));
+      passing += engine.config().get(Settings.AOF_DISABLE_AUTO_GC) ? 0 : sizeOf(now.old());
+    }
+    long base = now.base() == null ? 0 : sizeOf(List.of(now.base()));
+    return new Sizes(base, sizeOf(now.changes()), passing);
+  }
+
+  private long sizeOf(List<AofManifest.Entry> entries) throws IOException {
+    long bytes = 0;
+    for (AofManifest.Entry entry : entries) {
+      bytes += disk.sizeIfAny(files.path(entry));
+    }
+    return bytes;
   }
 
   /** The position after all changes so far. */
@@ -494,10 +590,17 @@ public final class AppendOnlyFile {
     IOException failed = current == null ? null : current.failure();
     if (failed != null) {
       reportFailure(failed);
-    } else if (current != null) {
-      current.wakeUp();
+    } else {
+      wakeWriter();
     }
     engine.durability().progressed();
+  }
+
+  private void wakeWriter() {
+    AofWriter current = writer;
+    if (current != null) {
+      current.wakeUp();
+    }
   }
 
   private void reportFailure(IOException failed) {
@@ -541,7 +644,7 @@ public final class AppendOnlyFile {
         || size < engine.config().get(Settings.AUTO_AOF_REWRITE_MIN_SIZE)) {
       return false;
     }
-    long base = Math.max(1, bytesAtRewrite);
+    long base = Math.max(1, baseBytes);
     return (double) size * PERCENT / base - PERCENT >= percentage;
   }
 
@@ -551,9 +654,9 @@ public final class AppendOnlyFile {
     return closedBytes + (current == null ? 0 : current.fileSize());
   }
 
-  /** The size of all files at the last rewrite or start, in bytes. */
+  /** The size of the base in bytes. */
   public long baseSize() {
-    return bytesAtRewrite;
+    return baseBytes;
   }
 
   /** The number of bytes that are not written yet. */
@@ -591,6 +694,11 @@ public final class AppendOnlyFile {
     @Override
     public boolean isSaving() {
       return owner.isSaving();
+    }
+
+    @Override
+    public void appended(int bytes) {
+      engine.memory().disk().log(bytes);
     }
 
     @Override

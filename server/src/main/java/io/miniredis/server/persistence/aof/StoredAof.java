@@ -2,13 +2,16 @@ package io.miniredis.server.persistence.aof;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.miniredis.server.persistence.aof.AofRecord.Offset;
 import io.miniredis.server.persistence.disk.DataException;
 import io.miniredis.server.persistence.disk.Disk;
 import io.miniredis.server.persistence.disk.Prewriter;
 import java.io.IOException;
 import java.nio.channels.Channels;
 import java.nio.channels.SeekableByteChannel;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -17,10 +20,17 @@ import org.jspecify.annotations.Nullable;
  *
  * @param path its manifest, or the single file that Redis wrote before version 7
  * @param parts its base and its incremental files, in order; none if the manifest is damaged
+ * @param numbers the sequence numbers of its incremental files, which are the last parts
  * @param isAsCreated whether it has neither been rewritten nor recorded a command
  * @param isOurs whether this server was the last to write its manifest, and not Redis
  */
-public record StoredAof(Path path, List<Path> parts, boolean isAsCreated, boolean isOurs) {
+public record StoredAof(
+    Path path,
+    List<Path> parts,
+    List<Long> numbers,
+    boolean isAsCreated,
+    boolean isOurs,
+    @Nullable AofRecord record) {
   private static final int MAX_COMMENT_BYTES = 4096;
 
   /**
@@ -37,7 +47,7 @@ public record StoredAof(Path path, List<Path> parts, boolean isAsCreated, boolea
     try {
       manifest = files.manifestToLoad();
     } catch (DataException e) {
-      return new StoredAof(files.manifestFile(), List.of(), false, false);
+      return new StoredAof(files.manifestFile(), List.of(), List.of(), false, false, null);
     }
     if (manifest == null) {
       return null;
@@ -49,43 +59,57 @@ public record StoredAof(Path path, List<Path> parts, boolean isAsCreated, boolea
     }
     Path path = disk.exists(files.manifestFile()) ? files.manifestFile() : parts.get(0);
     boolean isOurs = manifest.changes().stream().anyMatch(AofManifest.Entry::isMarked);
-    return new StoredAof(path, parts, isAsCreated, isOurs);
+    List<Long> numbers = manifest.changes().stream().map(AofManifest.Entry::number).toList();
+    return new StoredAof(path, parts, numbers, isAsCreated, isOurs, manifest.record());
   }
 
-  /** The size of the incremental files. A missing one is left for the loader to report. */
-  public long appendedBytes(Disk disk) throws IOException {
-    long bytes = 0;
-    for (Path part : changes()) {
-      if (!disk.exists(part)) {
-        return Long.MAX_VALUE;
-      }
-      try (SeekableByteChannel in = disk.read(part)) {
-        bytes += Prewriter.sizeWithoutZeros(in);
+  /** The end of each incremental file. One that is missing is left for the loader to report. */
+  public List<Offset> ends(Disk disk) throws IOException {
+    List<Offset> ends = new ArrayList<>();
+    for (int i = 0; i < numbers.size(); i++) {
+      try (SeekableByteChannel in = disk.read(incremental(i))) {
+        ends.add(new Offset(numbers.get(i), Prewriter.sizeWithoutZeros(in)));
+      } catch (NoSuchFileException e) {
+        ends.add(new Offset(numbers.get(i), 0));
       }
     }
-    return bytes;
+    return ends;
   }
 
-  /** Whether the incremental files may have a command after so many of their bytes. */
-  public boolean mayHaveCommandsAfter(Disk disk, long bytes) throws IOException {
-    long skipped = bytes;
-    for (Path part : changes()) {
-      if (!disk.exists(part)) {
-        return true;
+  /** The end of the last part. */
+  public Offset end(Disk disk) throws IOException {
+    return numbers.isEmpty() ? Offset.START : ends(disk).getLast();
+  }
+
+  /** Whether it has everything that was written before an offset. */
+  public boolean reaches(Disk disk, Offset offset) throws IOException {
+    int index = numbers.indexOf(offset.file());
+    return index < 0
+        ? offset.file() <= end(disk).file() // a base has replaced that file
+        : offset.bytes() <= ends(disk).get(index).bytes();
+  }
+
+  /** Whether the incremental files may have a command after an offset. */
+  public boolean mayHaveCommandsAfter(Disk disk, Offset offset) throws IOException {
+    for (int i = 0; i < numbers.size(); i++) {
+      if (numbers.get(i) < offset.file()) {
+        continue;
       }
-      try (SeekableByteChannel in = disk.read(part)) {
+      try (SeekableByteChannel in = disk.read(incremental(i))) {
+        long from = numbers.get(i) == offset.file() ? offset.bytes() : 0;
         long length = Prewriter.sizeWithoutZeros(in);
-        if (skipped < length && mayHaveCommands(in, skipped, length)) {
+        if (from < length && mayHaveCommands(in, from, length)) {
           return true;
         }
-        skipped = Math.max(0, skipped - length);
+      } catch (NoSuchFileException e) {
+        return true;
       }
     }
     return false;
   }
 
-  private List<Path> changes() {
-    return parts.subList(Math.min(1, parts.size()), parts.size());
+  private Path incremental(int index) {
+    return parts.get(parts.size() - numbers.size() + index);
   }
 
   /** Whether a repair has removed an end of the last file. */

@@ -4,6 +4,8 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SeekableByteChannel;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
@@ -64,9 +66,31 @@ public interface Disk {
 
   boolean exists(Path file);
 
+  /** The length of a file in bytes; 0 if it does not exist. */
+  default long sizeIfAny(Path file) throws IOException {
+    if (!exists(file)) {
+      return 0;
+    }
+    try (SeekableByteChannel in = read(file)) {
+      return in.size();
+    } catch (NoSuchFileException e) {
+      return 0; // it has just been deleted
+    }
+  }
+
   /** The free bytes on the file system of an existing directory. */
   default long usableBytes(Path directory) {
     return directory.toFile().getUsableSpace();
+  }
+
+  /** Whether {@link #usableBytes} means anything there. Some file systems report no size at all. */
+  default boolean hasKnownSize(Path directory) {
+    return directory.toFile().getTotalSpace() > 0;
+  }
+
+  /** Whether two existing directories share their free space. */
+  default boolean shareVolume(Path one, Path other) throws IOException {
+    return Files.getFileStore(one).equals(Files.getFileStore(other));
   }
 
   /** A number that changes with each completed write, fsync and rename: a stuck disk has none. */
@@ -100,8 +124,14 @@ public interface Disk {
    * afterwards, but not truncated.
    */
   default void linkOrCopy(Path from, Path to) throws IOException {
-    try (SeekableByteChannel in = read(from);
-        Appender out = append(to)) {
+    try (Appender out = append(to)) {
+      copy(from, out);
+    }
+  }
+
+  /** Appends the bytes of a file to another, and fsyncs that. */
+  default void copy(Path from, Appender out) throws IOException {
+    try (SeekableByteChannel in = read(from)) {
       ByteBuffer bytes = ByteBuffer.allocate(64 << 10);
       while (in.read(bytes.clear()) >= 0) {
         out.write(bytes.flip());

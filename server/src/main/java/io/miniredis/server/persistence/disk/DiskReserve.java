@@ -4,7 +4,6 @@ import io.miniredis.server.config.type.FileErrors;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.SeekableByteChannel;
 import java.nio.file.Path;
 import java.util.Random;
 import java.util.regex.Pattern;
@@ -12,7 +11,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A ballast file, which lets a member start, vote and log deletions on a disk that another program
+ * A ballast file, which lets a server start, vote and log deletions on a disk that another program
  * has filled.
  *
  * <p>A write that fails for lack of space truncates the file by a piece, and tries again. The
@@ -38,12 +37,68 @@ public final class DiskReserve {
   private final Disk disk;
   private final Path directory;
   private final Path file;
+  private final Runnable onUse;
   private volatile boolean closed;
 
-  public DiskReserve(Disk disk, Path directory) {
+  /**
+   * @param onUse runs before space is released
+   */
+  public DiskReserve(Disk disk, Path file, Runnable onUse) {
     this.disk = disk;
-    this.directory = directory;
-    file = directory.resolve("reserve");
+    this.file = file;
+    this.onUse = onUse;
+    directory = file.resolveSibling("");
+  }
+
+  /**
+   * Opens a file whose writes {@linkplain #spendOn get space} from this reserve.
+   *
+   * @param kept the bytes of the reserve that must not be released
+   */
+  public Disk.Appender append(Path target, int kept) throws IOException {
+    Disk.Appender out = disk.append(target);
+    return new Disk.Appender() {
+      @Override
+      public void write(ByteBuffer bytes) throws IOException {
+        try {
+          out.write(bytes); // without a lambda, which each write would allocate
+        } catch (IOException e) {
+          if (!makeRoomAfter(e, SMALLEST_PIECE, kept)) {
+            throw e;
+          }
+          spendOn(() -> out.write(bytes), kept);
+        }
+      }
+
+      @Override
+      public void writeZeros(long from, long to) throws IOException {
+        out.writeZeros(from, to);
+      }
+
+      @Override
+      public void force() throws IOException {
+        out.force();
+      }
+
+      @Override
+      public void truncate(long length) throws IOException {
+        out.truncate(length);
+      }
+
+      @Override
+      public long size() throws IOException {
+        return out.size();
+      }
+
+      @Override
+      public void close() throws IOException {
+        out.close();
+      }
+    };
+  }
+
+  private boolean makeRoomAfter(IOException e, int bytes, int kept) throws IOException {
+    return isOutOfSpace(FileErrors.reason(e)) && release(bytes, kept);
   }
 
   /**
@@ -68,7 +123,7 @@ public final class DiskReserve {
         change.run();
         return;
       } catch (IOException e) {
-        if (!isOutOfSpace(FileErrors.reason(e)) || !release(piece, kept)) {
+        if (!makeRoomAfter(e, piece, kept)) {
           throw e;
         }
       }
@@ -106,6 +161,7 @@ public final class DiskReserve {
     if (size <= kept) {
       return false;
     }
+    onUse.run();
     try (Disk.Appender out = disk.append(file)) {
       out.truncate(Math.max(kept, size - bytes));
       out.force(); // some file systems reuse blocks only after a commit of their journal
@@ -134,13 +190,9 @@ public final class DiskReserve {
     return size;
   }
 
-  private long size() throws IOException {
-    if (!disk.exists(file)) {
-      return 0;
-    }
-    try (SeekableByteChannel in = disk.read(file)) {
-      return in.size();
-    }
+  /** The bytes that the ballast file has now. */
+  public long size() throws IOException {
+    return disk.sizeIfAny(file);
   }
 
   /**

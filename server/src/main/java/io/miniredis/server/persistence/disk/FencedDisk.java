@@ -77,6 +77,16 @@ public record FencedDisk(Disk disk, BackgroundTasks tasks) implements Disk {
   }
 
   @Override
+  public boolean hasKnownSize(Path directory) {
+    return disk.hasKnownSize(directory);
+  }
+
+  @Override
+  public boolean shareVolume(Path one, Path other) throws IOException {
+    return disk.shareVolume(one, other);
+  }
+
+  @Override
   public long completedOperations() {
     return disk.completedOperations();
   }

@@ -64,11 +64,8 @@ public final class SnapshotFile implements AppendOnlyFile.Base {
   private volatile @Nullable String newerType; // of a value that needs Redis 8.8
   private int streamDatabase = NONE;
   private long dataVersion;
-  private long appendedBytes;
-  private boolean isOvertaken;
-  private @Nullable FileOwner owner; // of a single server's base
-  private String supersedes = "";
-  private boolean repeats;
+  private @Nullable String sameAs;
+  private @Nullable FileOwner owner; // of a file that is, or may become, a base
   private String group = "";
   private int featureVersion; // of a snapshot for the Raft log
   private long checksum;
@@ -198,28 +195,21 @@ public final class SnapshotFile implements AppendOnlyFile.Base {
     streamDatabase = number;
   }
 
-  /** Sets the {@linkplain DataVersions version} of the data. A member's is always the time. */
-  public void dataVersion(long number) {
+  /**
+   * Sets the {@linkplain DataVersions version} of the data. A member's is always the time.
+   *
+   * @param earlier the ID of a snapshot with the same data, if there is one
+   */
+  void dataVersion(long number, @Nullable String earlier) {
     if (group.isEmpty()) {
       dataVersion = number;
+      sameAs = earlier;
     }
   }
 
-  /** Records how long the incremental files beside this snapshot are at least. */
-  public void appendedBytes(long bytes) {
-    appendedBytes = bytes;
-    isOvertaken = bytes > 0 && engine.changes() != changes;
-  }
-
-  /** Names the server whose base this is. */
+  /** Names the server whose base this is, or may become. */
   public void owner(FileOwner server) {
     owner = server;
-  }
-
-  /** Names the {@link KnownSnapshot} beside this base. */
-  public void supersedes(String fingerprint, boolean hasSameData) {
-    supersedes = fingerprint;
-    repeats = hasSameData;
   }
 
   /** Lets a running {@link #write} fail soon. */
@@ -344,18 +334,12 @@ public final class SnapshotFile implements AppendOnlyFile.Base {
     writer.writeAux("used-mem", Long.toString(engine.memory().used()));
     writer.writeAux("aof-base", isBase ? "1" : "0");
     writer.writeAux(SnapshotHead.VERSION, Long.toString(dataVersion));
-    if (appendedBytes > 0) {
-      writer.writeAux(SnapshotHead.APPENDED, Long.toString(appendedBytes));
-    }
-    if (isOvertaken) {
-      writer.writeAux(SnapshotHead.OVERTAKEN, "1");
+    if (sameAs != null) {
+      writer.writeAux(SnapshotHead.SAME_AS, sameAs);
     }
     if (owner != null) {
       writer.writeAux(SnapshotHead.OWNER, owner.snapshotName() + "/" + owner.address());
-      writer.writeAux(SnapshotHead.SUPERSEDES, supersedes);
-      if (repeats) {
-        writer.writeAux(SnapshotHead.REPEATS, "1");
-      }
+      writer.writeAux(SnapshotHead.SUPERSEDES, Fingerprint.NONE);
       if (owner.isByDefault()) {
         writer.writeAux(SnapshotHead.BY_DEFAULT, "1");
       }

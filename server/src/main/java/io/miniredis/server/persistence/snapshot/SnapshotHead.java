@@ -12,7 +12,9 @@ import java.io.IOException;
 import java.nio.channels.SeekableByteChannel;
 import java.nio.file.Path;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** The fields of a snapshot before its data. Reading them takes no time, whatever its size. */
@@ -23,34 +25,20 @@ public final class SnapshotHead {
   /** The field with the id of the replication group or shard whose member wrote the file. */
   static final String GROUP = "mini-redis-group";
 
-  /** The field with the fsynced size of the incremental files of the same version. */
-  static final String APPENDED = "mini-redis-aof-bytes";
-
-  /** The field with the {@link FileOwner} of a base: its two parts, with a slash between them. */
+  /** The field with the {@link FileOwner}: its two parts, with a slash between them. */
   static final String OWNER = "mini-redis-owner";
 
-  /** The field of a base whose {@link FileOwner} has the append-only file by default. */
+  /** The field of a file whose {@link FileOwner} has the append-only file by default. */
   static final String BY_DEFAULT = "mini-redis-aof-by-default";
 
-  /** The field of a base with the {@link Fingerprint} of the {@link KnownSnapshot}. */
-  static final String SUPERSEDES = "mini-redis-supersedes";
+  /** The field with the {@linkplain #idOf ID} of an earlier snapshot that has the same data. */
+  public static final String SAME_AS = "mini-redis-same-as";
 
-  /** The field of a base that has the same data as the snapshot which it supersedes. */
-  static final String REPEATS = "mini-redis-repeats-snapshot";
+  /** The field of a base from format 2 on. Only there is it other than {@link Fingerprint#NONE}. */
+  public static final String SUPERSEDES = "mini-redis-supersedes";
 
-  /** The field of a snapshot whose {@link #APPENDED} bytes may include later changes. */
-  static final String OVERTAKEN = "mini-redis-aof-overtaken";
-
-  private @Nullable FileOwner owner;
-  private boolean isByDefault;
-  private boolean isOvertaken;
-  private boolean repeats;
-  private String supersedes = "";
+  private final Map<String, String> fields = new HashMap<>();
   private boolean isZeroLength;
-  private long appendedBytes;
-  private long version = -1;
-  private long createdSeconds;
-  private String group = "";
   private boolean isEmpty;
 
   private SnapshotHead() {}
@@ -69,6 +57,15 @@ public final class SnapshotHead {
     }
   }
 
+  /**
+   * Returns a word that tells a snapshot from others. It is equal for copies, and for a snapshot
+   * that was saved again without a change.
+   */
+  public static String idOf(Disk disk, Path file) {
+    String earlier = read(disk, file).field(SAME_AS);
+    return earlier.matches("[\\w-]{1,32}") ? earlier : Fingerprint.of(disk, List.of(file));
+  }
+
   /** Reads the base with the highest version among the parts of an append-only file, if any. */
   public static @Nullable SnapshotHead ofNewestBase(Disk disk, List<Path> files) {
     return files.stream()
@@ -78,48 +75,42 @@ public final class SnapshotHead {
         .orElse(null);
   }
 
+  /** One of our auxiliary fields; empty if the file lacks it. */
+  public String field(String name) {
+    return fields.getOrDefault(name, "");
+  }
+
+  /** As {@link #field}; -1 if it is no number. */
+  public long number(String name) {
+    return field(name).matches("\\d{1,18}") ? Long.parseLong(field(name)) : -1;
+  }
+
   /** Whether the file has a version: those of Redis have none. */
   public boolean hasVersion() {
-    return version >= 0;
+    return number(VERSION) >= 0;
   }
 
+  /** The version of the data; 0 if it has none, as that of Redis. */
   public long version() {
-    return version;
-  }
-
-  /** The least size of the incremental files when this file was written; 0 if it does not say. */
-  public long appendedBytes() {
-    return appendedBytes;
+    return Math.max(0, number(VERSION));
   }
 
   /** When the file was written, in milliseconds since the epoch; 0 if it does not say. */
   public long createdMillis() {
-    return 1000 * createdSeconds;
+    return 1000 * Math.max(0, number("ctime"));
   }
 
   /** The id of the group that wrote the file; empty for a single server. */
   public String group() {
-    return group;
+    return field(GROUP);
   }
 
-  /** The server that has written this base; null if it does not say. */
+  /** The server that has written this file; null if it does not say. */
   public @Nullable FileOwner owner() {
-    return owner == null ? null : new FileOwner(owner.snapshotName(), owner.address(), isByDefault);
-  }
-
-  /** The fingerprint of the snapshot that lay beside this base; empty if it does not say. */
-  public String supersedes() {
-    return supersedes;
-  }
-
-  /** Whether this base has the same data as the snapshot with that fingerprint. */
-  public boolean repeats(String fingerprint) {
-    return repeats && supersedes.equals(fingerprint);
-  }
-
-  /** Whether changes went on while this snapshot began, so that {@link #appendedBytes} is loose. */
-  public boolean isOvertaken() {
-    return isOvertaken;
+    String[] parts = field(OWNER).split("/", 2);
+    return parts.length == 2
+        ? new FileOwner(parts[0], parts[1], fields.containsKey(BY_DEFAULT))
+        : null;
   }
 
   public boolean isZeroLength() {
@@ -135,27 +126,11 @@ public final class SnapshotHead {
     @Override
     public void aux(Slice name, Slice text) throws IOException {
       String field = name.toString();
-      if (field.equals(VERSION) && text.isLong()) {
-        version = text.asLong();
-      } else if (field.equals(APPENDED) && text.isLong()) {
-        appendedBytes = text.asLong();
-      } else if (field.equals("ctime") && text.isLong()) {
-        createdSeconds = text.asLong();
-      } else if (field.equals(OWNER)) {
-        String[] parts = text.toString().split("/", 2);
-        owner = parts.length == 2 ? new FileOwner(parts[0], parts[1], false) : null;
-      } else if (field.equals(BY_DEFAULT)) {
-        isByDefault = true;
-      } else if (field.equals(SUPERSEDES)) {
-        supersedes = text.toString();
-      } else if (field.equals(REPEATS)) {
-        repeats = true;
-      } else if (field.equals(OVERTAKEN)) {
-        isOvertaken = true;
-      } else if (field.equals(GROUP)) {
-        group = text.toString();
-      } else if (field.startsWith(RdbWriter.EXTENSION)) {
+      if (field.startsWith(RdbWriter.EXTENSION)) {
         throw dataBegins();
+      }
+      if (field.startsWith("mini-redis-") || field.equals("ctime")) {
+        fields.put(field, text.toString());
       }
     }
 

@@ -19,6 +19,11 @@ import java.util.List;
 public final class AofLocation {
   private AofLocation() {}
 
+  /** Sets {@code appenddirname} to the {@linkplain #directoryName choice}. */
+  public static void apply(Config config, Disk disk) throws IOException {
+    config.put(Settings.APPENDDIRNAME, directoryName(config, disk));
+  }
+
   /**
    * Returns the name of the directory within {@code dir}. It reads files, but locks none.
    *

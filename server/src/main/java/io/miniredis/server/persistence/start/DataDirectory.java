@@ -9,6 +9,7 @@ import io.miniredis.server.persistence.backup.PendingRestore;
 import io.miniredis.server.persistence.disk.DataException;
 import io.miniredis.server.persistence.disk.DataFileLocks;
 import io.miniredis.server.persistence.disk.Disk;
+import io.miniredis.server.persistence.snapshot.DataVersions;
 import io.miniredis.server.persistence.snapshot.FileOwner;
 import io.miniredis.server.persistence.snapshot.SnapshotHead;
 import io.miniredis.server.persistence.start.Waivers.Subject;
@@ -27,31 +28,10 @@ import org.slf4j.LoggerFactory;
  * serves an empty or older state beside it, and it changes no file to decide, but for setting aside
  * one that the operator has waived.
  *
- * <p>{@link LoadDecision} chooses between the snapshot and the append-only file of a single server,
- * which may be a replica. This class adds the other files, and the rules for a member:
- *
- * <pre>
- * on disk                    server, appendonly off   server, on   new member, before bootstrap
- * snapshot                                                         snapshot
- * append-only file                                                 append-only file
- * both                                                             append-only file (1)
- * both, the snapshot newer                                         FAILS (2)
- * a misplaced append-only
- *   file, or no manifest     FAILS (3)                FAILS        FAILS
- * only one of other names    FAILS (3)                FAILS        FAILS
- * Raft log                   FAILS                    FAILS        the log (4)
- * </pre>
- *
- * <ol>
- *   <li>Without {@code appendonly yes} it takes a snapshot with the same data, and fails if the
- *       files do not show which is newer. If that is not set at all, it also takes a restored
- *       snapshot, as a single server would.
- *   <li>It takes the snapshot without {@code appendonly yes}, or if a member has written it.
- *   <li>With a snapshot it loads that and warns, as Redis does, unless the file is ours and newer.
- *   <li>{@link InitialData} has the files that the group must then know.
- * </ol>
- *
- * <p>A member bootstraps its group from a {@link PendingRestore}, if it has no other data.
+ * <p>{@link LoadDecision} chooses between the snapshot and the append-only file, for a single
+ * server and for a member's first start. This class adds the other files. A Raft log stops a single
+ * server, and {@link UnloadedFiles} checks the append-only files that the settings do not lead to.
+ * A member bootstraps its group from a {@link PendingRestore}, if it has no other data.
  *
  * <p>{@code preload-file} is the operator's choice, and overrides all but a Raft log.
  *
@@ -62,7 +42,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class DataDirectory {
   private static final Logger LOG = LoggerFactory.getLogger(DataDirectory.class);
-  private static final long STOP_MILLIS = 500;
 
   /** What to load. */
   public enum Source {
@@ -84,7 +63,7 @@ public final class DataDirectory {
   public final StoredData data;
   private final List<StrayFile> strays;
   private final UnloadedFiles unloaded;
-  public final Path cleanStopFile;
+  private final Path stopFile;
   private final Waivers waivers;
   private final AppendOnlyMode mode;
 
@@ -102,22 +81,22 @@ public final class DataDirectory {
     aofDirectory = directory.resolve(config.get(Settings.APPENDDIRNAME)).normalize();
     String aofName = config.get(Settings.APPENDFILENAME);
     aofLock = DataFileLocks.appendOnlyName(config.get(Settings.APPENDDIRNAME), aofName);
-    cleanStopFile = CleanStop.fileOf(directory, aofLock);
+    stopFile = OlderAof.stopFileOf(directory, aofLock);
     if (disk.exists(directory.resolve(PendingRestore.INCOMPLETE))) {
       throw new DataException(
           directory.resolve(PendingRestore.INCOMPLETE),
           "mini-redis restore was interrupted. Run it again");
     }
-    StoredAof aof = findAof();
-    CleanStop stop = aof == null ? null : CleanStop.read(disk, cleanStopFile);
-    StoredData stored = StoredData.read(disk, snapshotFile, aof, stop);
+    StoredAof aof = StoredAof.find(disk, aofDirectory, aofName);
+    SnapshotHead snapshot =
+        disk.exists(snapshotFile) ? SnapshotHead.read(disk, snapshotFile) : null;
     // Where the snapshot was the only persistence, such a file is what is left of the data.
     boolean hasLog = mode == AppendOnlyMode.YES || (mode.appends() && aof != null) || hasRaftLog();
-    boolean skipsSnapshot = stored.snapshot() != null && stored.snapshot().isZeroLength() && hasLog;
+    boolean skipsSnapshot = snapshot != null && snapshot.isZeroLength() && hasLog;
     if (skipsSnapshot) {
       LOG.warn("Ignoring {}, which has a length of 0", snapshotFile);
     }
-    data = skipsSnapshot ? stored.withoutSnapshot() : stored;
+    data = new StoredData(disk, snapshotFile, skipsSnapshot ? null : snapshot, aof, stopFile);
     List<Path> parts = aof == null ? List.of() : aof.parts();
     Path backups = directory.resolve(config.get(Settings.BACKUPDIRNAME));
     strays = new StrayFile.Search(disk, snapshotFile, aofDirectory, aofName, backups, parts).run();
@@ -142,11 +121,6 @@ public final class DataDirectory {
       Config config, Disk disk, DataFileLocks locks, AppendOnlyMode mode) throws IOException {
     Waivers waivers = new Waivers(config, disk, locks.directory());
     return new DataDirectory(config, disk, locks, waivers, mode).withoutWaivedFiles();
-  }
-
-  /** The append-only file as it is now; null if there is none. */
-  @Nullable StoredAof findAof() throws IOException {
-    return StoredAof.find(disk, aofDirectory, config.get(Settings.APPENDFILENAME));
   }
 
   private void refuseFilesOfMember() throws IOException {
@@ -202,7 +176,6 @@ public final class DataDirectory {
       }
       case APPEND_ONLY_FILE, AOF_IS_EMPTY, SNAPSHOT_IS_NEWER, UNCLEAR -> {
         refuseConflict(decision, aof);
-        warnOfLaterSnapshot(aof);
         yield Source.APPEND_ONLY_FILE;
       }
     };
@@ -229,7 +202,7 @@ public final class DataDirectory {
           "another server is still writing this. Stop it, so that its last writes are imported too");
     }
     if (isNew && !PendingRestore.isIn(disk, directory)) {
-      chooseForBootstrap();
+      forBootstrap();
     }
     waivers.reportUnused();
   }
@@ -240,14 +213,6 @@ public final class DataDirectory {
    * @throws DataException if the snapshot and the append-only file may each have the newer data
    */
   public Source forBootstrap() throws IOException {
-    Source source = chooseForBootstrap();
-    if (source == Source.APPEND_ONLY_FILE && data.aof() != null) {
-      warnOfLaterSnapshot(data.aof());
-    }
-    return source;
-  }
-
-  private Source chooseForBootstrap() throws IOException {
     if (PendingRestore.isIn(disk, directory)) {
       if (preloads() || data.hasSnapshotData() || data.hasAppendOnlyData()) {
         throw new DataException(
@@ -268,27 +233,21 @@ public final class DataDirectory {
     if (data.snapshot() == null || data.snapshot().isEmpty()) {
       return Source.APPEND_ONLY_FILE;
     }
-    boolean appends = mode.appends();
-    boolean isRestored = data.isSnapshotReplaced() && !config.isSet(Settings.APPENDONLY);
-    if (!appends && (isRestored || data.haveSameData())) {
-      return Source.SNAPSHOT; // other members may have a copy of it
-    }
-    if (data.isSnapshotSuperseded()) {
-      return Source.APPEND_ONLY_FILE;
-    }
-    if (data.isSnapshotNewer() && (!appends || !data.snapshot().group().isEmpty())) {
+    // Other members may have a copy of the snapshot, and a member has saved its own after any
+    // import.
+    if ((!mode.appends() && data.haveSameData())
+        || (!data.snapshot().group().isEmpty() && data.mayHaveNewerSnapshot())) {
       return Source.SNAPSHOT;
     }
-    refuseConflict(LoadDecision.of(AppendOnlyMode.YES, data), data.aof());
-    if (!appends && !data.snapshot().hasVersion()) {
-      throw new DataException(
-          data.aof().path(),
-          "either this append-only file or "
-              + snapshotFile
-              + " may have the newer data. To import the append-only file, set appendonly yes; to"
-              + " import the snapshot, move the append-only file out of "
-              + directory
-              + howToStartWithout(Source.APPEND_ONLY_FILE));
+    // A member has no append-only file, whatever the setting says. So it imports one that is newer.
+    boolean isOff = config.isSet(Settings.APPENDONLY) && data.aof().isOurs();
+    LoadDecision decision =
+        LoadDecision.of(mode.appends() || isOff ? mode : AppendOnlyMode.BY_DEFAULT, data);
+    if (decision == LoadDecision.SNAPSHOT || decision == LoadDecision.RESTORED_SNAPSHOT) {
+      return Source.SNAPSHOT;
+    }
+    if (decision != LoadDecision.AOF_IS_NEWER) {
+      refuseConflict(decision, data.aof());
     }
     return Source.APPEND_ONLY_FILE;
   }
@@ -314,37 +273,46 @@ public final class DataDirectory {
     }
   }
 
-  /**
-   * Whether the loaded append-only file needs a rewrite, for a start after a crash to choose it.
-   */
+  /** Whether the base of the loaded append-only file names its {@link FileOwner} wrongly. */
   public boolean needsNewBase() {
     FileOwner self = FileOwner.of(config);
-    FileOwner owner = data.base() == null ? null : data.base().owner();
-    boolean namesAnother =
-        owner == null
-            ? self.isByDefault()
-            : owner.isOtherThan(self) || (self.isByDefault() && !owner.isByDefault());
-    return namesAnother
-        || data.isContinuedByRedis()
-        || (data.isSnapshotSuperseded()
-            && LoadDecision.of(mode, data.afterCrash()) != LoadDecision.APPEND_ONLY_FILE);
+    FileOwner owner = data.base == null ? null : data.base.owner();
+    return owner == null
+        ? self.isByDefault()
+        : owner.isOtherThan(self) || (self.isByDefault() && !owner.isByDefault());
   }
 
-  /** Tells the versions which data the start has loaded. */
-  public void initialize(DataVersions versions, Source source, long changes) throws IOException {
-    StoredAof aof = data.aof();
-    SnapshotHead snapshot = data.snapshot();
-    if (aof != null
-        && (source == Source.APPEND_ONLY_FILE
-            || (source == Source.SNAPSHOT && data.haveSameData()))) {
-      long version = data.versionOf(Source.APPEND_ONLY_FILE);
-      versions.loaded(data.highestVersion(), version, aof.appendedBytes(disk), changes);
-    } else {
-      long appended = snapshot != null && data.isSnapshotAhead() ? snapshot.appendedBytes() : 0;
-      versions.loaded(data.highestVersion(), data.versionOf(source), appended, changes);
+  /**
+   * Tells the versions which data the start has loaded, and renames a snapshot with writes that
+   * this data may lack, since the next save would replace their only copy.
+   *
+   * @return the ID of the snapshot that is now the latest, if there is one
+   */
+  public @Nullable String loaded(Source source, DataVersions versions, long changes)
+      throws IOException {
+    versions.found(data.highestVersion());
+    if (source == Source.SNAPSHOT && data.snapshot != null) {
+      versions.loaded(data.snapshot.version(), data.snapshotId, changes);
+    } else if (source == Source.APPEND_ONLY_FILE && data.isAtVersion) {
+      boolean isSame = data.relation == StoredData.Relation.LATEST && data.haveSameData();
+      versions.loaded(data.record.version(), isSame ? data.snapshotId : null, changes);
     }
-    if (source == Source.PRELOAD_FILE) {
-      versions.replaced();
+    if (data.snapshot == null || isSnapshotInUse()) {
+      return null;
+    }
+    if (source != Source.APPEND_ONLY_FILE
+        || data.relation == StoredData.Relation.LATEST
+        || data.snapshot.isEmpty()) {
+      return data.snapshotId;
+    }
+    setSnapshotAside(data.relation == StoredData.Relation.BEYOND_REPAIR ? ".newer" : ".ignored");
+    return null;
+  }
+
+  /** Deletes what format 2 has left beside the append-only file, which now has its record. */
+  public void converted() throws IOException {
+    if (disk.exists(stopFile)) {
+      disk.delete(stopFile);
     }
   }
 
@@ -424,7 +392,11 @@ public final class DataDirectory {
         AofTail.unusedName(disk, snapshotFile.resolveSibling(snapshotFile.getFileName() + suffix));
     disk.rename(snapshotFile, aside);
     disk.forceDirectory(directory);
-    LOG.warn("Keeping the snapshot as {}", aside);
+    LOG.warn(
+        "Keeping the snapshot, which is not loaded, as {}. To load it instead, see "
+            + Docs.URL
+            + "docs/guides/recovery.md",
+        aside);
   }
 
   // ---- which file is newer
@@ -463,59 +435,5 @@ public final class DataDirectory {
             + (stored.path().startsWith(aofDirectory) ? aofDirectory : stored.path())
             + howToStartWithout(Source.SNAPSHOT)
             + howToStartWithout(Source.APPEND_ONLY_FILE));
-  }
-
-  private void warnOfLaterSnapshot(StoredAof stored) {
-    if (data.isSnapshotAhead()) {
-      LOG.warn(
-          "The append-only file {} has lost its end, so {} may have newer data. To load that"
-              + " instead, see "
-              + Docs.URL
-              + "docs/guides/recovery.md",
-          stored.path(),
-          snapshotFile);
-    }
-    if (data.snapshot() != null
-        && !stored.parts().isEmpty()
-        && !data.isSnapshotSuperseded()
-        && isSavedLater(data.snapshot(), stored)) {
-      LOG.warn(
-          "Loading the append-only file {}, although {} was written later. That is normal after a"
-              + " shutdown. Only if appendonly was off then, the snapshot has the newer data: see "
-              + Docs.URL
-              + "docs/guides/recovery.md",
-          stored.path(),
-          snapshotFile);
-    }
-  }
-
-  /** Whether a snapshot of Redis was written after the append-only file had ended. */
-  private boolean isSavedLater(SnapshotHead snapshot, StoredAof stored) {
-    return !snapshot.hasVersion()
-        && snapshot.createdMillis() > data.appendOnlyVersion()
-        && !isSavedAtStop(snapshot, stored);
-  }
-
-  /** If its append-only file is on, Redis 8 updates the manifest just before its final snapshot. */
-  private static boolean isSavedAtStop(SnapshotHead snapshot, StoredAof stored) {
-    return snapshot.createdMillis() <= stored.path().toFile().lastModified() + STOP_MILLIS;
-  }
-
-  /**
-   * After the append-only file was loaded: renames a snapshot with writes that it may lack, since
-   * the next save would replace their only copy.
-   */
-  public void keepSnapshotWithOtherWrites() throws IOException {
-    SnapshotHead snapshot = data.snapshot();
-    StoredAof aof = data.aof();
-    if (data.isSnapshotAhead()) {
-      setSnapshotAside(".newer");
-    } else if (snapshot != null
-        && aof != null
-        && !snapshot.isEmpty()
-        && !config.get(Settings.SAVE).isEmpty() // or it may be another server's
-        && (aof.isOurs() ? data.isSnapshotForeign() : isSavedLater(snapshot, aof))) {
-      setSnapshotAside(".ignored");
-    }
   }
 }

@@ -8,7 +8,6 @@ import io.miniredis.server.persistence.aof.UnlistedFile;
 import io.miniredis.server.persistence.disk.DataFileLocks;
 import io.miniredis.server.persistence.disk.Disk;
 import io.miniredis.server.persistence.rdb.RdbHeader;
-import io.miniredis.server.persistence.snapshot.SnapshotHead;
 import java.io.IOException;
 import java.nio.channels.Channels;
 import java.nio.channels.SeekableByteChannel;
@@ -45,24 +44,13 @@ record StrayFile(Path path, Kind kind, String problem, @Nullable String lock, Li
     SET_ASIDE
   }
 
-  /** Its newest base and its incremental files; null unless we have written that base. */
-  @Nullable StoredAof asAofOfOurs(Disk disk) {
-    List<Path> parts = new ArrayList<>();
-    long newest = -1;
-    for (Path file : files) {
-      long version = isNamed(file, ".base.rdb") ? SnapshotHead.read(disk, file).version() : -1;
-      if (version > newest) {
-        newest = version;
-        parts.clear();
-        parts.add(file);
-      }
-    }
-    files.stream().filter(file -> isNamed(file, ".incr.aof")).forEach(parts::add);
-    return newest < 0 ? null : new StoredAof(path, parts, false, true);
-  }
-
-  private static boolean isNamed(Path file, String suffix) {
-    return file.toString().endsWith(suffix);
+  /** The append-only file that its manifest lists; null if it has none. */
+  @Nullable StoredAof aof(Disk disk) throws IOException {
+    String name = String.valueOf(path.getFileName());
+    return name.endsWith(MANIFEST)
+        ? StoredAof.find(
+            disk, path.resolveSibling(""), name.substring(0, name.length() - MANIFEST.length()))
+        : null;
   }
 
   /** The manifest and the parts that an append-only file has in a directory, by their names. */

@@ -66,11 +66,12 @@ record UnloadedFiles(
       if (!matters) {
         continue;
       }
-      StoredData compared = StoredData.read(disk, locks.snapshot(), stray.asAofOfOurs(disk), null);
+      StoredData compared =
+          new StoredData(disk, locks.snapshot(), data.snapshot, stray.aof(disk), null);
       if (isOfAnotherServer(stray.lock(), stray.files(), compared)) {
         continue;
       }
-      boolean fails = stopsStart(stray.kind(), as, compared);
+      boolean fails = stopsStart(stray, as, compared);
       // Beside other data, a misplaced file without keys may be the state after FLUSHALL.
       boolean mayBeNewer =
           stray.kind() == StrayFile.Kind.MISPLACED
@@ -88,9 +89,10 @@ record UnloadedFiles(
   }
 
   /**
-   * @param compared the stray file beside this server's snapshot; without it if it is not ours
+   * @param compared the stray file beside this server's snapshot; without it if it has no manifest
    */
-  private boolean stopsStart(StrayFile.Kind kind, AppendOnlyMode as, StoredData compared) {
+  private boolean stopsStart(StrayFile stray, AppendOnlyMode as, StoredData compared) {
+    StrayFile.Kind kind = stray.kind();
     boolean isMisplaced = kind == StrayFile.Kind.MISPLACED;
     if (!isMisplaced && (kind != StrayFile.Kind.OTHER_NAME || data.aof() != null)) {
       return false;
@@ -98,10 +100,12 @@ record UnloadedFiles(
     if (data.snapshot() == null || as == AppendOnlyMode.YES || (isMisplaced && as.appends())) {
       return true;
     }
-    SnapshotHead base = compared.base();
-    return base == null
-        ? as.appends()
-        : compared.isAofNewer() && !isOfOtherSnapshot(base.owner(), compared);
+    SnapshotHead base = SnapshotHead.ofNewestBase(disk, stray.files());
+    if (base == null || !base.hasVersion()) {
+      return as.appends(); // it is of Redis
+    }
+    return (compared.aof == null || compared.isAofNewer())
+        && !isOfOtherSnapshot(base.owner(), compared);
   }
 
   /** Whether an append-only file has parts, and none has a key, a function or a command. */
@@ -138,7 +142,7 @@ record UnloadedFiles(
   private boolean isOfOtherSnapshot(@Nullable FileOwner owner, StoredData compared) {
     return owner != null
         && !owner.snapshotName().equals(config.get(Settings.DBFILENAME))
-        && compared.progress() != StoredData.Progress.AHEAD;
+        && (compared.known == null || compared.haveSameData());
   }
 
   /**

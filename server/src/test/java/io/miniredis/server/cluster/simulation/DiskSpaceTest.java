@@ -3,7 +3,6 @@ package io.miniredis.server.cluster.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.server.cluster.group.Alarm;
-import io.miniredis.server.engine.memory.DiskQuota;
 import java.util.Base64;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
@@ -13,7 +12,12 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class DiskSpaceTest {
   private static final String OK = "+OK";
-  private static final String FULL = "-" + DiskQuota.FULL;
+  private static final String TOO_LARGE =
+      "OOM the write is too large for the space that is left on the disks of the group; delete"
+          + " keys, or free or add disk space";
+  private static final String FULL =
+      "-OOM command not allowed when the disks of the group are full (alarm disk-full); delete"
+          + " keys, or free or add disk space";
   private static final int DISK_BYTES = 8 << 20;
   private static final int VALUE_BYTES = 60_000;
 
@@ -136,9 +140,9 @@ class DiskSpaceTest {
       SimulatedNode leader = simulation.leader();
       String set = "SET large " + value(simulation, 900_000);
 
-      assertThat(leader.call(set + "x".repeat(900_000))).isEqualTo("-" + DiskQuota.TOO_LARGE);
-      assertThat(leader.call("MULTI", set, set, "EXEC")).contains(DiskQuota.TOO_LARGE);
-      assertThat(leader.call("SETRANGE large 2000000 x")).isEqualTo("-" + DiskQuota.TOO_LARGE);
+      assertThat(leader.call(set + "x".repeat(900_000))).isEqualTo("-" + TOO_LARGE);
+      assertThat(leader.call("MULTI", set, set, "EXEC")).contains(TOO_LARGE);
+      assertThat(leader.call("SETRANGE large 2000000 x")).isEqualTo("-" + TOO_LARGE);
       assertThat(leader.call("EXISTS large")).isEqualTo(":0");
       assertThat(leader.call(set)).isEqualTo(OK);
     });

@@ -89,7 +89,7 @@ class WaitAofTest {
     server.tick();
     assertThat(waiting.read()).isEqualTo("[:1 :0]");
     client.send("SET", "k", "2");
-    assertThat(persistence.isDurable()).as("the next second has not passed").isFalse();
+    assertThat(persistence.log().isDurable()).as("the next second has not passed").isFalse();
   }
 
   @Test

@@ -20,7 +20,7 @@ class DiskReserveTest {
   @BeforeEach
   void fill(@TempDir Path directory) throws IOException {
     file = directory.resolve("reserve");
-    reserve = new DiskReserve(Disk.real(), directory);
+    reserve = new DiskReserve(Disk.real(), file, () -> {});
     assertThat(reserve.refill()).isEqualTo(DiskReserve.BYTES);
   }
 
