@@ -79,6 +79,8 @@ final class ConfigRewriter {
     Set<Setting<?>> untouched = new HashSet<>(secretsFromFiles.keySet());
     if (isMember) {
       Settings.all().stream().filter(Settings::isReplicated).forEach(untouched::add);
+      // A member turns these off by itself. A single server with this file would keep no data.
+      untouched.addAll(List.of(Settings.SAVE, Settings.APPENDONLY));
     }
     ConfigRewriter rewrite = new ConfigRewriter(now, untouched);
     rewrite.missingLines.putAll(linesNeeded);

@@ -47,6 +47,16 @@ class ConfigRewriterTest {
     return CommandLine.parse(args).configure(InputStream.nullInputStream(), Map.of());
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"", "save 60 1\nappendonly yes\n"})
+  void aMemberLeavesThePersistenceOfASingleServerAlone(String text) throws IOException {
+    Config member = started(text);
+    member.put(Settings.SAVE, List.of());
+    member.put(Settings.APPENDONLY, false);
+    member.rewrite(/* withDefaults= */ false, /* isMember= */ true);
+    assertThat(Files.readString(file)).isEqualTo(text);
+  }
+
   private static void set(Config config, String name, String value) {
     config.set(List.of(new Pair(name, value)), true, false);
   }
