@@ -338,6 +338,8 @@ tests:
     input_series:
       - { series: 'miniredis_cluster_alarm{job="mini-redis", instance="bad", alarm="disk-full"}', values: 1x5 }
       - { series: 'miniredis_cluster_alarm{job="mini-redis", instance="good", alarm="disk-full"}', values: 0x5 }
+      - { series: 'miniredis_aof_disk_full{job="mini-redis", instance="single"}', values: 1x5 }
+      - { series: 'miniredis_aof_disk_full{job="mini-redis", instance="good"}', values: 0x5 }
     alert_rule_test:
       - { eval_time: 0m, alertname: MiniRedisDiskFull }
       - eval_time: 5m
@@ -346,6 +348,10 @@ tests:
           - exp_labels: { severity: critical, job: mini-redis, instance: bad, alarm: disk-full }
             exp_annotations:
               summary: The disk of bad has no room for more data.
+              runbook: https://github.com/mini-redis/mini-redis/blob/main/docs/reference/alerts.md#miniredisdiskfull
+          - exp_labels: { severity: critical, job: mini-redis, instance: single }
+            exp_annotations:
+              summary: The disk of single has no room for more data.
               runbook: https://github.com/mini-redis/mini-redis/blob/main/docs/reference/alerts.md#miniredisdiskfull
   - name: MiniRedisDiskSpaceLow
     interval: 1m
@@ -534,6 +540,20 @@ tests:
             exp_annotations:
               summary: The disk of bad has less free space than its data takes in memory.
               runbook: https://github.com/mini-redis/mini-redis/blob/main/docs/reference/alerts.md#miniredisnoroomtosave
+  - name: MiniRedisSavePointsSkipped
+    interval: 1m
+    input_series:
+      - { series: 'miniredis_rdb_save_points_skipped{job="mini-redis", instance="bad"}', values: 1x5 }
+      - { series: 'miniredis_rdb_save_points_skipped{job="mini-redis", instance="good"}', values: 0x5 }
+    alert_rule_test:
+      - { eval_time: 0m, alertname: MiniRedisSavePointsSkipped }
+      - eval_time: 5m
+        alertname: MiniRedisSavePointsSkipped
+        exp_alerts:
+          - exp_labels: { severity: warning, job: mini-redis, instance: bad }
+            exp_annotations:
+              summary: The disk of bad has no room for a snapshot beside the append-only file.
+              runbook: https://github.com/mini-redis/mini-redis/blob/main/docs/reference/alerts.md#miniredissavepointsskipped
   - name: MiniRedisMasterLinkDown
     interval: 1m
     input_series:

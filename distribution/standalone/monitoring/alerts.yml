@@ -167,7 +167,7 @@ groups:
           summary: "The Raft log of {{ $labels.instance }} is far larger than the size at which a snapshot is due."
           runbook: https://github.com/mini-redis/mini-redis/blob/main/docs/reference/alerts.md#miniredislognotcompacted
       - alert: MiniRedisDiskFull
-        expr: miniredis_cluster_alarm{alarm="disk-full"} == 1
+        expr: miniredis_cluster_alarm{alarm="disk-full"} == 1 or miniredis_aof_disk_full == 1
         for: 1m
         labels: { severity: critical }
         annotations:
@@ -265,6 +265,13 @@ groups:
         annotations:
           summary: "The disk of {{ $labels.instance }} has less free space than its data takes in memory."
           runbook: https://github.com/mini-redis/mini-redis/blob/main/docs/reference/alerts.md#miniredisnoroomtosave
+      - alert: MiniRedisSavePointsSkipped
+        expr: miniredis_rdb_save_points_skipped == 1
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "The disk of {{ $labels.instance }} has no room for a snapshot beside the append-only file."
+          runbook: https://github.com/mini-redis/mini-redis/blob/main/docs/reference/alerts.md#miniredissavepointsskipped
       - alert: MiniRedisMasterLinkDown
         expr: miniredis_master_link_up == 0
         for: 2m

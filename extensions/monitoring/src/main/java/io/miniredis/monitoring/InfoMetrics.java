@@ -65,6 +65,8 @@ final class InfoMetrics {
       counter log_lines_lost_total log_lines_lost Log lines that could not be written.
       gauge loading_dump_file loading 1 while the data is being loaded.
       gauge disk_free_bytes disk_free_bytes Usable space in dir. Only a server with save points or an append-only file has it.
+      gauge aof_disk_full aof_disk_full 1 while writes that add data are refused, because the append-only file has no room.
+      gauge rdb_save_points_skipped rdb_save_points_skipped 1 while save points are skipped, because the append-only file needs the room.
       gauge rdb_last_bgsave_status rdb_last_bgsave_status 0 if the last background snapshot has failed, otherwise 1.
       gauge rdb_last_save_timestamp_seconds rdb_last_save_time Time of the last snapshot, or of the start.
       gauge rdb_changes_since_last_save rdb_changes_since_last_save Changes that the last snapshot lacks.

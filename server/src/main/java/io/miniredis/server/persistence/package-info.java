@@ -1,6 +1,6 @@
 /**
- * Persistence: snapshots (RDB) and their schedule. The append-only file is in {@code aof}, the RDB
- * format in {@code rdb}.
+ * The start and the end of a server's files, and the jobs that save, rewrite and back up its data.
+ * {@code start} chooses the file to load; {@code snapshot} and {@code aof} write and read them.
  */
 @NullMarked
 package io.miniredis.server.persistence;

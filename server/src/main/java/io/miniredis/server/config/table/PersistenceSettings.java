@@ -79,7 +79,7 @@ public interface PersistenceSettings {
           .with(HIDDEN)
           .ignoredSilently("a load has its own thread, and does not hold up clients");
 
-  /** Reject writes after a failed snapshot. */
+  /** Reject writes after a failed snapshot, while the append-only file is off. */
   Setting<Boolean> STOP_WRITES_ON_BGSAVE_ERROR =
       PERSISTENCE.bool("stop-writes-on-bgsave-error", true).with(EFFECTIVE);
 
@@ -122,7 +122,7 @@ public interface PersistenceSettings {
   Setting<Boolean> NO_APPENDFSYNC_ON_REWRITE =
       PERSISTENCE.bool("no-appendfsync-on-rewrite", false).with(EFFECTIVE);
 
-  /** Growth at which the append-only file is rewritten; 0 is never. */
+  /** Growth at which the append-only file is rewritten; 0 is never, not even on a full disk. */
   Setting<Integer> AUTO_AOF_REWRITE_PERCENTAGE =
       PERSISTENCE.count("auto-aof-rewrite-percentage", 100).with(EFFECTIVE);
 
