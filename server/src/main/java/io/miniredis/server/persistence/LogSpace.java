@@ -165,7 +165,8 @@ final class LogSpace {
     SnapshotSize base = last;
     AppendOnlyFile.Sizes sizes = log.aof.sizes(job == PersistenceJobs.Kind.REWRITE);
     long usable = disk.usableBytes(log.aof.directory());
-    long passing = sizes.passing() + sizeBesideLog(TemporarySnapshots.of(log.known.ownFile), usable);
+    long passing =
+        sizes.passing() + sizeBesideLog(TemporarySnapshots.of(log.known.ownFile), usable);
     long free = usable + passing - (DiskReserve.BYTES - reserved);
     long snapshot = sizeBesideLog(log.known.ownFile, usable);
     DiskRoom room = roomWith(free, sizes, base, usage);
