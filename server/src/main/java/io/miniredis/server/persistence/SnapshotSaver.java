@@ -119,6 +119,8 @@ final class SnapshotSaver {
       persistence.versions.stamp(snapshot);
       if (log != null && log.isAppending()) {
         log.known.describe(snapshot);
+      } else if (log != null) {
+        persistence.versions.inheritId(snapshot);
       }
       DataFiles.refuseDirectory(file);
       persistence.locks.lockSnapshot(file);

@@ -57,8 +57,16 @@ public final class DataVersions {
   /** Gives a snapshot that has just begun its version, and returns that. */
   public long stamp(SnapshotFile file) {
     long stamped = at(file.changes());
-    file.dataVersion(stamped, snapshot);
+    file.dataVersion(stamped);
     return stamped;
+  }
+
+  /**
+   * Lets a stamped snapshot pass for an earlier one with the same data. An append-only file that is
+   * off records no snapshot, and so would take this one for a restore.
+   */
+  public void inheritId(SnapshotFile file) {
+    file.sameAs(snapshot);
   }
 
   /** Notes the ID of the snapshot that was stamped last. */

@@ -195,16 +195,16 @@ public final class SnapshotFile implements AppendOnlyFile.Base {
     streamDatabase = number;
   }
 
-  /**
-   * Sets the {@linkplain DataVersions version} of the data. A member's is always the time.
-   *
-   * @param earlier the ID of a snapshot with the same data, if there is one
-   */
-  void dataVersion(long number, @Nullable String earlier) {
+  /** Sets the {@linkplain DataVersions version} of the data. A member's is always the time. */
+  void dataVersion(long number) {
     if (group.isEmpty()) {
       dataVersion = number;
-      sameAs = earlier;
     }
+  }
+
+  /** Names an earlier snapshot with the same data, if there is one. */
+  void sameAs(@Nullable String id) {
+    sameAs = id;
   }
 
   /** Names the server whose base this is, or may become. */

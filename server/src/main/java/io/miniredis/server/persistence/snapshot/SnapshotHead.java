@@ -59,7 +59,7 @@ public final class SnapshotHead {
 
   /**
    * Returns a word that tells a snapshot from others. It is equal for copies, and for a snapshot
-   * that was saved again without a change.
+   * that was saved again, without a change, while the append-only file was off.
    */
   public static String idOf(Disk disk, Path file) {
     String earlier = read(disk, file).field(SAME_AS);
