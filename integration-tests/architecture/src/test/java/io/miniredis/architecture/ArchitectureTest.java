@@ -587,6 +587,7 @@ class ArchitectureTest {
               "AofOutput",
               "AofThread",
               "AofWriter",
+              "DiskReserve",
               "DocumentDeletion",
               "FullSync",
               "Indexer",

@@ -228,6 +228,7 @@ class RedisDefinitionsTest extends SearchTestBase {
             "_DROPIFX third KEEPDOCS")) {
       log.append(TestClient.encode((prefix + command).split(" ")).repeat(2));
     }
+    given("CONFIG SET save ''"); // a later snapshot of ours might be newer than that file
     Files.writeString(directory.resolve("appendonly.aof"), log, UTF_8);
     restart("appendonly yes");
     assertThat(send("FT.SEARCH kept 'auto @number:[1 1]' NOCONTENT")).isEqualTo("[:1 p1]");

@@ -18,6 +18,7 @@ class IndexDefinitionTest extends SearchTestBase {
     assertThat(send("FT.CREATE", "idx", "SCHEMA", "a\0b", "TAG")).contains("null bytes");
     String log =
         command("FT.CREATE idx SCHEMA a\0b TAG") + command("FT.ALTER idx SCHEMA ADD c\0d TAG");
+    given("CONFIG SET save ''"); // a later snapshot of ours might be newer than that file
     Files.writeString(directory.resolve("appendonly.aof"), log, ISO_8859_1);
 
     restart("appendonly yes");

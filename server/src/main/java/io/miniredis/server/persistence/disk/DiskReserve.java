@@ -178,7 +178,7 @@ public final class DiskReserve {
     while (size < BYTES && !closed && disk.usableBytes(directory) >= 2 * LARGEST_PIECE) {
       byte[] piece = new byte[(int) Math.min(LARGEST_PIECE, BYTES - size)];
       // The bytes are random, because the file system may compress the file.
-      new Random(System.nanoTime()).nextBytes(piece);
+      new Random(size).nextBytes(piece);
       try (Disk.Appender out = disk.append(file)) {
         out.write(ByteBuffer.wrap(piece));
       } catch (IOException e) {
