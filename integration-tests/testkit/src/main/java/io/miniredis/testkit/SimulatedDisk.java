@@ -5,6 +5,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -53,6 +54,7 @@ public final class SimulatedDisk {
 
   /** A file's content, which stays open when the file is renamed or deleted. */
   public final class Inode {
+    private final BitSet dropped = new BitSet(); // bytes in the cache that no fsync writes
     private byte[] cached; // the arrays are replaced, never changed
     private byte[] synced;
     private int unchanged; // leading bytes that were not touched since the last fsync
@@ -71,6 +73,7 @@ public final class SimulatedDisk {
         zeros = Math.max(0, zeros - count);
         cached = Arrays.copyOf(cached, at + count + zeros);
         bytes.get(cached, at, count);
+        dropped.clear(at, at + count);
         unchanged = Math.min(unchanged, at);
       }
     }
@@ -87,15 +90,42 @@ public final class SimulatedDisk {
       synchronized (SimulatedDisk.this) {
         cached = Arrays.copyOf(cached, (int) Math.min(length, cached.length));
         unchanged = Math.min(unchanged, cached.length);
+        dropped.clear(cached.length, Math.max(cached.length, dropped.length()));
         zeros = 0;
       }
     }
 
     public void fsync() {
       synchronized (SimulatedDisk.this) {
-        synced = cached;
+        synced = writable();
         unchanged = cached.length;
       }
+    }
+
+    /**
+     * Drops the unsynced bytes, as Linux does when an fsync fails. Reads still see them, but they
+     * never reach the disk unless they are written again.
+     */
+    public void failFsync() {
+      synchronized (SimulatedDisk.this) {
+        for (int at = 0; at < cached.length; at++) {
+          dropped.set(at, cached[at] != onDisk(at));
+        }
+      }
+    }
+
+    private byte onDisk(int at) {
+      return at < synced.length ? synced[at] : 0;
+    }
+
+    /** The content that the disk has once the cache is written back. */
+    private byte[] writable() {
+      if (dropped.isEmpty()) {
+        return cached;
+      }
+      byte[] bytes = cached.clone();
+      dropped.stream().forEach(at -> bytes[at] = onDisk(at));
+      return bytes;
     }
 
     public long size() {
@@ -106,7 +136,8 @@ public final class SimulatedDisk {
 
     private byte[] survivingPrefix(Random random) {
       int more = cached.length - unchanged;
-      byte[] prefix = Arrays.copyOf(cached, unchanged + (more == 0 ? 0 : random.nextInt(more + 1)));
+      byte[] prefix =
+          Arrays.copyOf(writable(), unchanged + (more == 0 ? 0 : random.nextInt(more + 1)));
       return zeros == 0 ? prefix : Arrays.copyOf(prefix, Math.max(prefix.length, synced.length));
     }
 
@@ -114,10 +145,11 @@ public final class SimulatedDisk {
       int shortest = Math.min(synced.length, cached.length);
       int length = random.nextInt(shortest, Math.max(synced.length, cached.length) + 1);
       byte[] bytes = Arrays.copyOf(synced, length);
+      byte[] written = writable();
       int end = Math.min(length, cached.length);
       for (int at = 0; at < end; at += SECTOR_BYTES) {
         if (random.nextInt(4) > 0) {
-          System.arraycopy(cached, at, bytes, at, Math.min(SECTOR_BYTES, end - at));
+          System.arraycopy(written, at, bytes, at, Math.min(SECTOR_BYTES, end - at));
         }
       }
       return bytes;
@@ -156,6 +188,14 @@ public final class SimulatedDisk {
       throw new NoSuchFileException(file.toString());
     }
     return inode.cached.clone();
+  }
+
+  /** Writes bytes of a file again in place, so that its next fsync covers them. */
+  public synchronized void writeAgain(Path file, long from, long to) {
+    Inode inode = names.get(file);
+    if (inode != null) {
+      inode.dropped.clear((int) from, (int) to);
+    }
   }
 
   public synchronized boolean exists(Path file) {

@@ -40,6 +40,22 @@ class SimulatedDiskTest {
     assertThat(outcomes(disk)).containsOnly("a=xy");
   }
 
+  @ParameterizedTest
+  @EnumSource
+  void aFailedFsyncDropsBytesThatReadsStillSee(SimulatedDisk.WriteBack order) throws IOException {
+    SimulatedDisk disk = new SimulatedDisk(order);
+    append(disk, A, "x").fsync();
+    disk.fsyncDirectory(DIRECTORY);
+    append(disk, A, "y").failFsync();
+    append(disk, A, "z").fsync();
+    assertThat(disk.read(A)).asString(UTF_8).isEqualTo("xyz");
+    assertThat(outcomes(disk)).containsOnly("a=x\0z");
+
+    disk.writeAgain(A, 1, 2);
+    disk.open(A).fsync();
+    assertThat(outcomes(disk)).containsOnly("a=xyz");
+  }
+
   @Test
   void inOrderLeavesPrefixes() throws IOException {
     SimulatedDisk disk = new SimulatedDisk(IN_ORDER);

@@ -313,6 +313,11 @@ class BackupSchedulerTest {
     }
 
     @Override
+    public void writeAgain(Path file, long from, long to) throws IOException {
+      real.writeAgain(file, from, to);
+    }
+
+    @Override
     public boolean exists(Path file) {
       return real.exists(file);
     }

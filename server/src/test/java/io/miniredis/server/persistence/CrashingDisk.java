@@ -111,7 +111,12 @@ public class CrashingDisk implements Disk {
 
       @Override
       public void force() throws IOException {
-        happens();
+        try {
+          happens();
+        } catch (IOException e) {
+          inode.failFsync();
+          throw e;
+        }
         inode.fsync();
       }
 
@@ -143,6 +148,12 @@ public class CrashingDisk implements Disk {
       throw new IOException(directory + " is used by another server already");
     }
     return () -> locked.remove(directory);
+  }
+
+  @Override
+  public void writeAgain(Path file, long from, long to) throws IOException {
+    happens();
+    files.writeAgain(file, from, to);
   }
 
   @Override

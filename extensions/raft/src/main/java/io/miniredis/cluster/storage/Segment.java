@@ -41,6 +41,7 @@ final class Segment {
   final long firstIndex;
   private int[] offsets = new int[64]; // where each record starts, and where the last ends
   private int count;
+  private int syncedAtLoad;
 
   Segment(Path directory, long firstIndex) {
     this.file = directory.resolve(String.format(Locale.ROOT, "%019d.log", firstIndex));
@@ -83,12 +84,18 @@ final class Segment {
       if (payload.length > 0) {
         payloads.accept(payload);
       }
+      syncedAtLoad = Math.max(syncedAtLoad, bytes.getInt(size() + SYNCED_AT));
       add(payload.length);
     }
     if (size() < bytes.limit() && (wasSynced(bytes, size()) || !isTorn(bytes, size()))) {
       throw damagedAt(size());
     }
     return bytes.position(size());
+  }
+
+  /** Returns how many bytes are known to be fsynced, by the records that {@link #load} has read. */
+  int syncedAtLoad() {
+    return syncedAtLoad;
   }
 
   private boolean wasSynced(ByteBuffer file, int record) {

@@ -108,6 +108,10 @@ final class SegmentedLog implements Closeable {
     if (!isPrewritten(torn)) {
       keepAside(torn);
     }
+    if (!segments.isEmpty() && tail().syncedAtLoad() < tail().size()) {
+      // The last fsync may have failed, and left these records only in the page cache.
+      disk.writeAgain(tail().file, tail().syncedAtLoad(), tail().size());
+    }
     appendTo(segments.isEmpty() ? new Segment(directory, 1) : tail());
     disk.delete(directory.resolve(EMPTY));
   }

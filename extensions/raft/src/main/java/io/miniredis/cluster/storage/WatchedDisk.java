@@ -213,6 +213,11 @@ public final class WatchedDisk implements Disk {
   }
 
   @Override
+  public void writeAgain(Path file, long from, long to) throws IOException {
+    retryWhileFull("write", file, () -> disk.writeAgain(file, from, to));
+  }
+
+  @Override
   public boolean exists(Path file) {
     return disk.exists(file);
   }

@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -91,6 +92,32 @@ class SegmentedLogTest {
     }
     Directories.delete(image);
     return null;
+  }
+
+  @Test
+  void recordsAfterAFailedFsyncAndARestartSurviveAPowerCut() throws IOException {
+    VolatileDisk disk = new VolatileDisk();
+    try (SegmentedLog log = open(disk, directory)) {
+      log.append(List.of(LogRecord.of("first".getBytes(UTF_8))));
+      AtomicInteger operations = new AtomicInteger();
+      disk.beforeEachOperation(() -> {
+        if (operations.incrementAndGet() == 2) { // after the write
+          throw new IOException("the fsync has failed");
+        }
+        return null;
+      });
+      assertThatThrownBy(() -> log.append(List.of(LogRecord.of("second".getBytes(UTF_8)))))
+          .hasMessage("the fsync has failed");
+    }
+    try (SegmentedLog log = open(disk, directory)) {
+      log.append(List.of(LogRecord.of("third".getBytes(UTF_8))));
+    }
+
+    disk.cutPower(random);
+
+    try (SegmentedLog log = open(disk, directory)) {
+      assertThat(contents(log).values()).containsExactly("first", "second", "third");
+    }
   }
 
   @Test

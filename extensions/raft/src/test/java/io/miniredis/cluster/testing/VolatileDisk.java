@@ -81,7 +81,12 @@ public final class VolatileDisk implements Disk {
 
       @Override
       public void force() throws IOException {
-        operation();
+        try {
+          operation();
+        } catch (IOException e) {
+          inode.failFsync();
+          throw e;
+        }
         inode.fsync();
       }
 
@@ -119,6 +124,13 @@ public final class VolatileDisk implements Disk {
   @Override
   public SeekableByteChannel read(Path file) throws IOException {
     return real.read(file);
+  }
+
+  @Override
+  public void writeAgain(Path file, long from, long to) throws IOException {
+    operation();
+    real.writeAgain(file, from, to);
+    model.writeAgain(file, from, to);
   }
 
   @Override

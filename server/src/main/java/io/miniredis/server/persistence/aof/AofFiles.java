@@ -186,6 +186,15 @@ final class AofFiles {
     }
   }
 
+  /** {@linkplain Disk#writeAgain Writes loaded bytes again}, and fsyncs their file. */
+  void makeDurable(AofFilesLoader.Range range) throws IOException {
+    // on a copy-on-write file system, even that needs free space
+    reserve.spendOn(() -> disk.writeAgain(range.file(), range.from(), range.to()), 0);
+    try (Disk.Appender out = append(range.file())) {
+      out.force();
+    }
+  }
+
   /** Appends the end mark to an incremental file, because another follows it. */
   void markEnd(AofManifest.Entry entry) throws IOException {
     appendLine(entry, AofLines.END_MARK);

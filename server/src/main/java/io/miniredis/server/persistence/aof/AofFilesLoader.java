@@ -53,8 +53,12 @@ final class AofFilesLoader {
    *
    * @param unmarked the files that need an end mark before another follows them
    * @param hasFsyncMark whether the last file ends with an fsync mark
+   * @param unsynced the bytes that a failed fsync may have left only in the page cache
    */
-  record Tail(List<AofManifest.Entry> unmarked, boolean hasFsyncMark) {}
+  record Tail(List<AofManifest.Entry> unmarked, boolean hasFsyncMark, List<Range> unsynced) {}
+
+  /** The bytes of a file between two offsets. */
+  record Range(Path file, long from, long to) {}
 
   /**
    * Loads all files. The dataset must be empty.
@@ -68,6 +72,7 @@ final class AofFilesLoader {
       all.add(0, manifest.base());
     }
     boolean hasFsyncMark = false;
+    List<Range> unsynced = new ArrayList<>();
     for (int i = 0; i < all.size(); i++) {
       AofManifest.Entry entry = all.get(i);
       List<AofManifest.Entry> later = all.subList(i + 1, all.size());
@@ -75,6 +80,9 @@ final class AofFilesLoader {
       boolean isLast = entry.equals(manifest.base()) ? later.isEmpty() : isNothingIn(files, later);
       AofLoader.Outcome outcome = load(files.path(entry), isLast, entry.isMarked());
       hasFsyncMark = outcome.hasFsyncMark();
+      if (isLast && !entry.equals(manifest.base()) && hasUnsyncedEnd(manifest, outcome)) {
+        unsynced.add(new Range(files.path(entry), outcome.syncedBytes(), outcome.end()));
+      }
       if (entry.isMarked() && !outcome.isMarked()) {
         if (!isLast) {
           throw new DataException(
@@ -83,7 +91,14 @@ final class AofFilesLoader {
         unmarked.add(entry);
       }
     }
-    return new Tail(unmarked, hasFsyncMark);
+    return new Tail(unmarked, hasFsyncMark, unsynced);
+  }
+
+  /** No mark covers itself, but a clean stop has fsynced the last one before it ended the log. */
+  private static boolean hasUnsyncedEnd(AofManifest manifest, AofLoader.Outcome outcome) {
+    AofRecord record = manifest.record();
+    boolean isEnded = record != null && record.isEnded() && outcome.hasFsyncMark();
+    return outcome.end() - outcome.syncedBytes() > (isEnded ? AofLines.FSYNC_MARK_LINES : 0);
   }
 
   /**

@@ -38,8 +38,15 @@ final class AofLoader {
    * @param cutOff whether an incomplete one follows
    * @param isMarked whether the file has an end mark
    * @param hasFsyncMark whether it ends with an fsync mark
+   * @param syncedBytes how much of it is known to be fsynced
    */
-  record Outcome(long commands, long end, boolean cutOff, boolean isMarked, boolean hasFsyncMark) {}
+  record Outcome(
+      long commands,
+      long end,
+      boolean cutOff,
+      boolean isMarked,
+      boolean hasFsyncMark,
+      long syncedBytes) {}
 
   /**
    * Replays a file up to an offset.
@@ -61,7 +68,12 @@ final class AofLoader {
         before += reader.offset();
         boolean cutOff = step.end == AofReader.Next.CUT_OFF;
         return new Outcome(
-            commands, reader.offset(), cutOff, reader.isAtMarkedEnd(), reader.isAtFsyncMark());
+            commands,
+            reader.offset(),
+            cutOff,
+            reader.isAtMarkedEnd(),
+            reader.isAtFsyncMark(),
+            reader.syncedBytes());
       }
     }
   }

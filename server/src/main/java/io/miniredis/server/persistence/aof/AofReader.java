@@ -84,6 +84,7 @@ final class AofReader {
   private long batchEnd = NONE; // file offset at which that checksum is due
   private long checksumEnd = NONE; // file offset after the last checksum
   private long fsyncMarkEnd = NONE; // file offset after the last fsync mark
+  private long syncedBytes; // what that mark says
 
   private int[] offsets = new int[64];
   private int[] lengths = new int[64];
@@ -213,6 +214,11 @@ final class AofReader {
   /** Whether an fsync mark was the last thing read. */
   boolean isAtFsyncMark() {
     return fsyncMarkEnd == offset();
+  }
+
+  /** The bytes that the last fsync mark so far calls fsynced; 0 if there was none. */
+  long syncedBytes() {
+    return syncedBytes;
   }
 
   /** Whether a batch has begun, and its checksum has not been read. */
@@ -420,6 +426,7 @@ final class AofReader {
     } else if (start == from && isHexLine(line, AofLines.FSYNC_MARK, AofLines.FSYNC_MARK_DIGITS)) {
       beginBatch(base + at);
       fsyncMarkEnd = batchEnd + AofLines.CHECKSUM_LINE;
+      syncedBytes = HexFormat.fromHexDigitsToLong(line, 2, 2 + AofLines.FSYNC_MARK_DIGITS);
     } else if (line.equals(AofLines.END_MARK)) {
       markedEnd = base + at;
     } else if (until != Long.MAX_VALUE && TIMESTAMP_FORM.matcher(line).matches()) {

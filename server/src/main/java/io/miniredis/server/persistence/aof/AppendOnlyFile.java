@@ -109,7 +109,7 @@ public final class AppendOnlyFile {
   private final FsyncWaiters fsyncWaiters = new FsyncWaiters();
   private volatile long lastPosition; // where the next writer begins
   private volatile long checkedPosition; // at which all files last existed
-  private AofFilesLoader.Tail tail = new AofFilesLoader.Tail(List.of(), false);
+  private AofFilesLoader.Tail tail = new AofFilesLoader.Tail(List.of(), false, List.of());
 
   public AppendOnlyFile(Engine engine, Disk disk, Bases bases, Owner owner, Path directory) {
     this.engine = engine;
@@ -209,6 +209,9 @@ public final class AppendOnlyFile {
   /** Continues the last incremental file, as Redis does: its tools repair only the last one. */
   private Disk.Appender openLast() throws IOException {
     AofManifest.Entry last = manifest.changes().getLast();
+    for (AofFilesLoader.Range range : tail.unsynced()) {
+      files.makeDurable(range);
+    }
     for (AofManifest.Entry entry : tail.unmarked()) {
       if (!entry.equals(last)) {
         files.markEnd(entry);

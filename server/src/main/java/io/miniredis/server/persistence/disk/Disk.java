@@ -64,6 +64,13 @@ public interface Disk {
    */
   SeekableByteChannel read(Path file) throws IOException;
 
+  /**
+   * Writes the bytes between two offsets again, in place, so that the file's next fsync covers
+   * them. After a failed fsync, Linux marks the pages clean: reads still see them, even in another
+   * process, but no later fsync writes them.
+   */
+  void writeAgain(Path file, long from, long to) throws IOException;
+
   boolean exists(Path file);
 
   /** The length of a file in bytes; 0 if it does not exist. */

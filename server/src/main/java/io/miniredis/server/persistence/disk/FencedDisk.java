@@ -67,6 +67,12 @@ public record FencedDisk(Disk disk, BackgroundTasks tasks) implements Disk {
   }
 
   @Override
+  public void writeAgain(Path file, long from, long to) throws IOException {
+    requireOpen(file);
+    disk.writeAgain(file, from, to);
+  }
+
+  @Override
   public boolean exists(Path file) {
     return disk.exists(file);
   }

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.miniredis.server.config.DirectorySync;
 import io.miniredis.server.config.type.FileErrors;
 import java.io.Closeable;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -156,6 +157,23 @@ final class FileDisk implements Disk {
   @Override
   public SeekableByteChannel read(Path file) throws IOException {
     return DataFiles.open(file);
+  }
+
+  @Override
+  public void writeAgain(Path file, long from, long to) throws IOException {
+    ByteBuffer bytes = ByteBuffer.allocate(Math.clamp(to - from, 0, MAX_WRITE));
+    try (FileChannel channel =
+        FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
+      for (long at = from; at < to; ) {
+        if (channel.read(bytes.clear().limit((int) Math.min(to - at, MAX_WRITE)), at) < 0) {
+          throw new EOFException("the file ends before byte " + to);
+        }
+        at += channel.write(bytes.flip(), at);
+        completedOperations.increment();
+      }
+    } catch (IOException e) {
+      throw FileErrors.at(file, e);
+    }
   }
 
   @Override
