@@ -600,6 +600,7 @@ class ArchitectureTest {
               "EngineReset",
               "IdleQueues",
               "PortReservation",
+              "RenameRetry",
               "ReplicationLag",
               "Resharding",
               "ShutdownDrain",

@@ -221,7 +221,9 @@ final class FileDisk implements Disk {
   @Override
   public void rename(Path from, Path to) throws IOException {
     try {
-      Files.move(from, to, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+      RenameRetry.OF_THIS_SYSTEM.run(() ->
+          Files.move(
+              from, to, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING));
     } catch (IOException e) {
       throw FileErrors.at(from, e);
     }
