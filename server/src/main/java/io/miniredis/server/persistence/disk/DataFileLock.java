@@ -26,7 +26,10 @@ import org.slf4j.LoggerFactory;
  * <p>File locks have two traps. They belong to a process, so a second server in the same JVM would
  * get the lock too. And a process loses a lock when it closes <em>any</em> channel to the file. So
  * a system property, which is visible across class loaders, records what this process has locked,
- * and the file is not opened a second time.
+ * and the file is not opened a second time. The application around an embedded server may still
+ * open it, as a backup does. So a lock also counts as held while the process that the file names
+ * has that very file {@linkplain OpenFiles open for writing}, which neither a killed process nor a
+ * later one with its id has.
  *
  * <p>Releasing a lock deletes its file. Another server may have opened the file just before, and
  * would lock a file without a name. So after locking, the name is checked to still belong to the
@@ -91,10 +94,14 @@ public final class DataFileLock implements Closeable {
         Object key = makeIfAbsent(file);
         channel = FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE);
         FileLock lock = channel.tryLock(PLACE, 1, false);
+        String owner = owner(channel);
         if (lock == null) {
-          throw new InUseException(owner(channel));
+          throw new InUseException(owner);
         }
         if (Objects.equals(key, key(file))) {
+          if (isProcessId(owner) && OpenFiles.isWrittenByAnother(owner, file)) {
+            throw new InUseException(owner);
+          }
           sign(channel);
           done = true;
           return channel;
@@ -132,7 +139,7 @@ public final class DataFileLock implements Closeable {
     return Files.readAttributes(file, BasicFileAttributes.class).fileKey();
   }
 
-  /** The process id only improves a message, so the lock also holds on a full disk. */
+  /** Records the process id, if the disk has room: the operating system's lock holds without it. */
   private static void sign(FileChannel channel) throws IOException {
     String text = ProcessHandle.current().pid() + "\n";
     channel.truncate(0);
@@ -159,12 +166,15 @@ public final class DataFileLock implements Closeable {
     }
   }
 
+  private static boolean isProcessId(String owner) {
+    return !owner.isEmpty() && owner.chars().allMatch(Character::isDigit);
+  }
+
   private static IOException inUse(Path locked, String owner) {
-    boolean known = !owner.isEmpty() && owner.chars().allMatch(Character::isDigit);
     return new IOException(
         locked
             + " is used by another server"
-            + (known ? ", of process " + owner : "")
+            + (isProcessId(owner) ? ", of process " + owner : "")
             + ": give each server its own 'dir' or file name");
   }
 

@@ -14,7 +14,10 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.Logger;
 
@@ -107,6 +110,54 @@ class DataFileLockTest {
       try (ChildProcess other = holder().start()) {
         assertThat(other.nextLine()).isEqualTo("refused");
       }
+    }
+  }
+
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  void aServerStillHasItsLockAfterItsApplicationHasReadAllFiles() throws Exception {
+    try (MiniRedis _ = server(directory).start();
+        Stream<Path> files = Files.walk(directory)) {
+      for (Path each : files.filter(Files::isRegularFile).toList()) {
+        Files.readAllBytes(each);
+      }
+      for (int attempt = 0; attempt < 2; attempt++) {
+        try (ChildProcess other = holder().start()) {
+          assertThat(other.nextLine()).isEqualTo("refused");
+        }
+      }
+    }
+    try (ChildProcess other = holder().start()) {
+      assertThat(other.nextLine()).isEqualTo("held");
+    }
+  }
+
+  @Test
+  void aCopyOfTheLockFileOfARunningServerLocksNothing(@TempDir Path copy) throws Exception {
+    try (ChildProcess process = holder().start()) {
+      assertThat(process.nextLine()).isEqualTo("held");
+      Files.writeString(copy.resolve(file().getFileName()), process.pid() + "\n");
+      DataFileLock.acquire(copy.resolve("dump.rdb")).close();
+    }
+  }
+
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  void theIdOfAKilledServerMayBelongToThisProcessOrToOneOfItsThreads() throws IOException {
+    try (Stream<Path> threads = Files.list(Path.of("/proc/self/task"))) {
+      for (Path thread : threads.toList()) {
+        Files.writeString(file(), thread.getFileName() + "\n");
+        DataFileLock.acquire(data()).close();
+      }
+    }
+  }
+
+  @Test
+  void theIdOfAKilledServerMayBelongToAProcessThatReadsTheLockFile() throws Exception {
+    Files.writeString(file(), SELF + "\n");
+    try (var _ = Files.newInputStream(file());
+        ChildProcess other = holder().start()) {
+      assertThat(other.nextLine()).isEqualTo("held");
     }
   }
 
