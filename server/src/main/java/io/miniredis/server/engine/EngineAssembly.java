@@ -7,6 +7,7 @@ import io.miniredis.server.engine.cron.ActiveExpiry;
 import io.miniredis.server.engine.cron.ClientTimeouts;
 import io.miniredis.server.engine.cron.KeySizeSampler;
 import io.miniredis.server.engine.cron.LoadSampler;
+import io.miniredis.server.engine.cron.LogStallDetector;
 import io.miniredis.server.engine.keyspace.ServerConditions;
 import io.miniredis.server.engine.memory.HeapLimits;
 import io.miniredis.server.engine.stats.CommandStats;
@@ -30,6 +31,7 @@ final class EngineAssembly {
   final List<CommandDispatcher> dispatchers = new ArrayList<>();
   final ServerCron serverCron;
   final LoadHistory loadHistory;
+  private final LogStallDetector logStalls;
 
   /** The dispatchers whose commands appear in the statistics. */
   final List<CommandDispatcher> counted = new CopyOnWriteArrayList<>();
@@ -50,6 +52,9 @@ final class EngineAssembly {
         new DispatcherFactory(
             base, keyspace, memory, extensions::state, later, this::newClusterGate);
     addDispatchers(eventLoops);
+    logStalls =
+        new LogStallDetector(
+            base.changeLog, base.conditions, base.ticker(), base.monotonicMillis, base.downtime);
     serverCron = newServerCron();
     loadHistory = new LoadHistory(base.clock, this::sampleLoad, base.slowCommandRecorder);
     addPeriodicWork();
@@ -70,6 +75,7 @@ final class EngineAssembly {
     serverCron.alsoAtEachTick(new GcPauseSampler(base.clock, base.slowCommandRecorder)::sample);
     serverCron.alsoAtEachTick(memory.snapshotLimiter::tick);
     serverCron.alsoAtEachTick(loadHistory::tick);
+    serverCron.alsoAtEachTick(logStalls::check);
   }
 
   private ServerCron newServerCron() {
@@ -90,6 +96,7 @@ final class EngineAssembly {
             base.busy,
             base.pausedCommands,
             base.timerQueue,
+            logStalls,
             base.newInternalSession(),
             fireAfterDowntime),
         new ActiveExpiry(

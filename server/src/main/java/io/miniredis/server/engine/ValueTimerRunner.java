@@ -10,6 +10,7 @@ import io.miniredis.server.engine.client.Session;
 import io.miniredis.server.engine.clock.Clock;
 import io.miniredis.server.engine.clock.MonotonicMillis;
 import io.miniredis.server.engine.clock.TimerQueue;
+import io.miniredis.server.engine.cron.LogStallDetector;
 import io.miniredis.server.engine.keyspace.BusyScript;
 import io.miniredis.server.engine.keyspace.DatabaseShard;
 import io.miniredis.server.engine.keyspace.KeyEntry;
@@ -44,6 +45,7 @@ final class ValueTimerRunner {
   private final BusyScript busy;
   private final PausedCommands pausedCommands;
   private final TimerQueue timerQueue;
+  private final LogStallDetector logStalls;
   private final Session nobody;
   private final IntConsumer fireAfterDowntime;
   private final Shards shards;
@@ -68,6 +70,7 @@ final class ValueTimerRunner {
       BusyScript busy,
       PausedCommands pausedCommands,
       TimerQueue timerQueue,
+      LogStallDetector logStalls,
       Session nobody,
       IntConsumer fireAfterDowntime) {
     this.blockedClientRunner = blockedClientRunner;
@@ -75,6 +78,7 @@ final class ValueTimerRunner {
     this.busy = busy;
     this.pausedCommands = pausedCommands;
     this.timerQueue = timerQueue;
+    this.logStalls = logStalls;
     this.nobody = nobody;
     this.fireAfterDowntime = fireAfterDowntime;
     shards = parts.shards();
@@ -114,6 +118,7 @@ final class ValueTimerRunner {
     }
     try {
       shard.alarm.rearm();
+      logStalls.check();
       long nanos = clock.nanos();
       if (conditions.has(ServerConditions.REPLICA)) {
         shard.alarm.fired(); // a new leader sets all timers
@@ -139,11 +144,13 @@ final class ValueTimerRunner {
   }
 
   /**
-   * Whether the change log is so far behind that further steps would overrun the heap. Clients'
-   * writes wait earlier, so they cannot starve the timers.
+   * Whether the change log is stalled, so that workers cannot renew their leases, or is so far
+   * behind that further steps would overrun the heap. Clients' writes wait earlier, so they cannot
+   * starve the timers.
    */
   private boolean mustWaitForLog() {
-    return changeLog.isOverloaded() && memory.roomAbove(Watermark.LOW) < 0;
+    return logStalls.isStalled()
+        || (changeLog.isOverloaded() && memory.roomAbove(Watermark.LOW) < 0);
   }
 
   /** Runs a shard's due work from a timer instead of now, since the caller may hold locks. */

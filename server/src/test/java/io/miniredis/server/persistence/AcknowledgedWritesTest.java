@@ -2,7 +2,9 @@ package io.miniredis.server.persistence;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Settings;
+import io.miniredis.server.config.type.AppendFsync;
 import io.miniredis.server.engine.Engine;
 import io.miniredis.server.engine.LocalEngine;
 import io.miniredis.server.persistence.aof.AppendOnlyFile;
@@ -25,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which replies wait for the append-only file, on a disk whose operations a test holds up. */
@@ -379,5 +382,44 @@ class AcknowledgedWritesTest {
     assertThat(client.readToEnd()).isEmpty();
     assertThat(other.send("Q.LEN", "jobs")).isEqualTo(":1");
     assertThat(TestLogs.takeErrors()).hasSize(1);
+  }
+
+  private void pass(Duration time) {
+    for (long millis = 0; millis < time.toMillis(); millis += 100) {
+      server.skip(Duration.ofMillis(100));
+      server.advance(Duration.ofMillis(100));
+      aof.tick();
+      server.tick();
+    }
+  }
+
+  /** Lets an fsync hang for 10 seconds, at whose beginning a worker extends its lease. */
+  private void extendWhileAnFsyncHangs(AppendFsync policy) {
+    Config config = server.engine().config();
+    config.put(Settings.APPENDFSYNC, AppendFsync.EVERYSEC); // keeps the fsync off the event loop
+    beginFsync();
+    config.put(Settings.APPENDFSYNC, policy);
+    long before = aof.position();
+    write(client, "Q.EXTEND jobs 1 6000");
+    Await.until("the lease is extended", () -> aof.position() > before);
+    pass(Duration.ofSeconds(10));
+    fsyncs.open();
+    other.read();
+    assertThat(client.read()).isEqualTo(":6000");
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"EVERYSEC", "ALWAYS"})
+  void aWorkerThatExtendsItsLeaseKeepsItsJobWhileAnFsyncHangs(AppendFsync policy) {
+    client.pipeline("Q.PUT jobs mail", "Q.GET jobs LEASE 6000");
+
+    for (int hang = 0; hang < 2; hang++) {
+      extendWhileAnFsyncHangs(policy);
+      pass(Duration.ofSeconds(2));
+      assertThat(other.send("Q.INFO", "jobs")).contains(" leased :1 ");
+    }
+
+    pass(Duration.ofSeconds(4));
+    assertThat(other.send("Q.INFO", "jobs")).as("without renewals").contains(" leased :0 ");
   }
 }

@@ -60,6 +60,11 @@ public final class ChangeLog {
       return false;
     }
 
+    /** The position that is durable so far, while replies wait for a later one; otherwise -1. */
+    default long repliesWaitAt() {
+      return -1;
+    }
+
     /**
      * Returns the heap bytes of the changes that this follower has buffered. It must be cheap and
      * thread-safe.
@@ -172,6 +177,16 @@ public final class ChangeLog {
       }
     }
     return false;
+  }
+
+  /** The position that is durable so far, while replies wait for a later one; otherwise -1. */
+  public long repliesWaitAt() {
+    List<Follower> all = followers;
+    long position = -1;
+    for (int i = 0; i < all.size(); i++) {
+      position = Math.max(position, all.get(i).repliesWaitAt());
+    }
+    return position;
   }
 
   /** Makes the next logged change begin with SELECT, as the start of a new file requires. */

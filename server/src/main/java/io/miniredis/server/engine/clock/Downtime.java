@@ -2,7 +2,8 @@ package io.miniredis.server.engine.clock;
 
 /**
  * The most recent period in which the server could not serve clients: it was down or suspended, or
- * a script ran long. Afterwards, workers get a grace period to renew their leases.
+ * a script ran long. Afterwards, workers get a grace period to renew their leases. So they do after
+ * a stall of the change log, during which the server runs but cannot confirm a renewal.
  */
 public final class Downtime {
   private static final long MAX_MILLIS = 5000;
@@ -13,6 +14,7 @@ public final class Downtime {
 
   private final MonotonicMillis monotonicMillis;
   private volatile Last last = NONE;
+  private volatile Last lastStall = NONE;
 
   public Downtime(MonotonicMillis monotonicMillis) {
     this.monotonicMillis = monotonicMillis;
@@ -40,8 +42,26 @@ public final class Downtime {
     return begin < l.end ? l.end + Math.min(l.millis, millis) : Long.MIN_VALUE;
   }
 
+  /** Records a stall of the change log between two ticks. It shortens no earlier grace period. */
+  public void logStalled(long begin, long end) {
+    Last stall = new Last(end, Math.min(end - begin, MAX_MILLIS));
+    if (stall.end + stall.millis > lastStall.end + lastStall.millis) {
+      lastStall = stall;
+    }
+  }
+
+  /**
+   * Returns the end of the grace period after the last stall of the change log; Long.MIN_VALUE for
+   * a lease that began after that stall.
+   */
+  public long earliestEndAfterStall(long begin) {
+    Last stall = lastStall;
+    return begin <= stall.end ? stall.end + stall.millis : Long.MIN_VALUE;
+  }
+
   /** Forgets the last downtime, which would be in the future if the clock was set back. */
   public void forget() {
     last = NONE;
+    lastStall = NONE;
   }
 }

@@ -310,6 +310,13 @@ final class AofWriter implements ChangeLog.Follower {
     return (late || pending() > maxPending) && failure() == null;
   }
 
+  @Override
+  public long repliesWaitAt() {
+    long wanted = policy() == AppendFsync.ALWAYS ? position() : awaited.get();
+    long reached = durable;
+    return reached < wanted && !hasGivenUp() ? reached : -1;
+  }
+
   /** Whether writes would have to wait, but for a disk that fails. */
   boolean isStalledAtLimit() {
     return failure() != null && pending() > maxPending;

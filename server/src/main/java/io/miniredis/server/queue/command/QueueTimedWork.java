@@ -19,6 +19,8 @@ import io.miniredis.server.queue.value.RepeatingJob;
 import io.miniredis.server.queue.value.ResultWaiters;
 import io.miniredis.server.queue.value.WaitReason;
 import io.miniredis.server.value.bytes.Slice;
+import java.util.Map;
+import java.util.WeakHashMap;
 
 /**
  * Does everything in a queue that is triggered by time: it makes delayed jobs ready, fails
@@ -30,7 +32,18 @@ final class QueueTimedWork implements TimedWork {
   private static final Slice TIME_LIMIT = Slice.of(StableErrors.TIME_LIMIT_EXCEEDED);
   private static final Slice LEASE_EXPIRED = Slice.of(StableErrors.LEASE_EXPIRED);
 
+  /**
+   * The stalls of the log that can lie between two renewals of a live worker: its reply waits for
+   * the running fsync and for its own, and its next command is held during a third. Without a
+   * limit, a dead worker would keep its job on a disk that stays slow.
+   */
+  private static final int MAX_STALLS = 3;
+
+  /** The end that a lease got after a number of stalls without a renewal. */
+  private record Grace(long end, int stalls) {}
+
   private final Downtime downtime;
+  private final Map<QueueJob, Grace> graces = new WeakHashMap<>();
 
   QueueTimedWork(Downtime downtime) {
     this.downtime = downtime;
@@ -90,7 +103,7 @@ final class QueueTimedWork implements TimedWork {
         } else if (node instanceof QueueJob job && job.state() == JobState.SUSPENDED) {
           n += Flows.wakeOrCheck(call, queue, job, max - n);
         } else {
-          handle(call, queue, (QueueJob) node, now, downtime);
+          handle(call, queue, (QueueJob) node, now);
         }
       } catch (RuntimeException | OutOfMemoryError | StackOverflowError e) {
         queue.reschedule(node, now + AFTER_FAILURE, now);
@@ -135,13 +148,25 @@ final class QueueTimedWork implements TimedWork {
         || call.block().partsAreWaitedFor(1, QueueValue.TYPE);
   }
 
-  private static void handle(
-      Call call, QueueValue queue, QueueJob job, long now, Downtime downtime) {
+  /** Returns the time before which a lease that is due must not expire. */
+  private long earliestEnd(QueueValue queue, QueueJob job, long now) {
+    long afterDowntime = downtime.earliestEnd(job.deliveredAt(), queue.options().lease());
+    long afterStall = downtime.earliestEndAfterStall(job.deliveredAt());
+    Grace last = graces.remove(job);
+    int stalls = last != null && last.end == job.due() ? last.stalls : 0;
+    if (afterStall <= Math.max(now, afterDowntime) || stalls == MAX_STALLS) {
+      return afterDowntime;
+    }
+    graces.put(job, new Grace(afterStall, stalls + 1));
+    return afterStall;
+  }
+
+  private void handle(Call call, QueueValue queue, QueueJob job, long now) {
     if (job.state() == JobState.DELAYED) {
       endDelay(call, queue, job);
       return;
     }
-    long earliest = downtime.earliestEnd(job.deliveredAt(), queue.options().lease());
+    long earliest = earliestEnd(queue, job, now);
     if (earliest > now) {
       QueueOperations.EXTEND.apply(call, 1, queue, job, earliest);
       call.changed(1, QueueEvents.EXTEND);
