@@ -55,6 +55,7 @@ final class DirectoryStart {
       loadFiles(log);
       persistence.cron.followAppendOnly();
       persistence.beginWriting(log);
+      engine.serverCron().alsoAtEachTick(new JobLossWarning(engine)::tick);
       succeeded = true;
     } finally {
       if (!lifecycle.endLoading(succeeded)) {

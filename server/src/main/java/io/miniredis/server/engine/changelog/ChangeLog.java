@@ -89,6 +89,7 @@ public final class ChangeLog {
   private final AtomicLong unitBytes = new AtomicLong(); // of large units that are being collected
   private final AtomicLong slowWriteNanos = new AtomicLong();
   private final Map<Thread, Effects> units = Collections.synchronizedMap(new WeakHashMap<>());
+  private volatile boolean hasSeenPinnedValue;
 
   /**
    * Each thread's buffer of uncommitted changes. The reference is weak, so that a thread of the
@@ -226,10 +227,16 @@ public final class ChangeLog {
    * queue.
    */
   public void pinned(int database, byte[] key, String type) {
+    hasSeenPinnedValue = true;
     pinnedKeyChanged();
     if (pinListener != null) {
       pinListener.pinned(database, key, type);
     }
+  }
+
+  /** Whether a key has ever got a pinned value, by a command or from a file. */
+  public boolean hasSeenPinnedValue() {
+    return hasSeenPinnedValue;
   }
 
   /**
