@@ -10,6 +10,7 @@ from typing import Any, Generic, Self, TypeVar, Unpack, overload
 
 import redis
 
+from . import _durability
 from ._codecs import JSON, Codec, encode_value
 from ._errors import QueueError, QueueFull
 from ._protocol import (
@@ -49,6 +50,7 @@ class Producer(Generic[T]):
     def __init__(self, name: str, *, url: str = DEFAULT_URL, codec: Codec[T] = JSON) -> None:
         self.name = name
         self.codec = codec
+        self._url = url
         # The pool itself would connect with one timeout for all calls.
         pool = connection_pool(redis.ConnectionPool, url)
         self._connection_class = pool.connection_class
@@ -117,6 +119,15 @@ class Producer(Generic[T]):
         self.close()
 
     def _put(self, put: Put, timeout: float | None) -> Any:
+        reply = self._send_put(put, timeout)
+        if _durability.is_first_to_ask(self._url):
+            try:
+                _durability.answered(self.name, self._call(("Q.INFO", self.name), _deadline(0)))
+            except Exception as error:  # the put has succeeded
+                _durability.failed(self._url, error)
+        return reply
+
+    def _send_put(self, put: Put, timeout: float | None) -> Any:
         deadline, reply = _deadline(timeout), None
         while reply is None:
             if put.by_job:  # only an error tells whether it is its own group that is full

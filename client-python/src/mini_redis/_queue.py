@@ -14,6 +14,7 @@ from typing import Any, Generic, Self, TypeVar, Unpack, overload
 
 import redis.asyncio
 
+from . import _durability
 from ._codecs import JSON, Codec, describe_failure, encode_value
 from ._errors import QueueConnectionError, QueueEmpty, QueueError, QueueFull, QueueShutDown, escape
 from ._failures import is_interruption
@@ -49,6 +50,8 @@ T = TypeVar("T")
 _CLOSE_TIMEOUT = 10.0
 #: How long a closing queue waits for interrupted handlers, and for its threads.
 _EXIT_TIMEOUT = 5.0
+#: How long the question for the server's durability may take, and so delay a close.
+_DURABILITY_TIMEOUT = 0.5
 
 
 class Queue(Generic[T]):
@@ -145,8 +148,28 @@ class Queue(Generic[T]):
         return [text(id) for id in ids]
 
     async def _put(self, command: Command, group: str | None) -> Any:
-        self._connect()
-        return await self._room.put(self._describe_put(command, group))
+        link = self._connect()
+        reply = await self._room.put(self._describe_put(command, group))
+        self._check_durability(link)
+        return reply
+
+    def _check_durability(self, link: Link) -> None:
+        """Asks in a chore, so that a program that ends after one put is warned too."""
+        if link.closed or not _durability.is_first_to_ask(self._url):
+            return
+        chore = link.expect(barrier=False)
+
+        async def ask() -> None:
+            try:
+                async with asyncio.timeout(_DURABILITY_TIMEOUT):
+                    info = await link.call("Q.INFO", self.name, patience=0)
+                _durability.answered(self.name, info)
+            except Exception as error:
+                _durability.failed(self._url, error)
+            if not chore.done():
+                chore.set_result(None)
+
+        link.background(ask)
 
     def _describe_put(self, command: Command, group: str | None) -> Put:
         task = _calling_task()
@@ -417,6 +440,8 @@ class Queue(Generic[T]):
                         if put
                         else self._send(link, command)
                     )
+                if put:
+                    self._check_durability(link)
             except Exception as error:
                 sending.error = error
                 if not sending.awaited:

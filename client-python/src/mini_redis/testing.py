@@ -15,6 +15,7 @@ from urllib.parse import urlsplit
 
 import redis
 
+from ._durability import never_ask
 from ._errors import DOCS_URL
 from ._protocol import fields, millis, text
 
@@ -95,6 +96,7 @@ class MiniRedis:
                 log.seek(0)
                 raise RuntimeError(f"{command[0]} has not started:\n{log.read()}")
         self.url = url.strip()
+        never_ask(self.url)
         address = urlsplit(self.url)
         self.host, self.port = address.hostname or "", address.port or 0
         self._control: Any = redis.Redis.from_url(self.url, socket_timeout=60)
