@@ -461,6 +461,7 @@ public final class MasterLink {
         acknowledgements.update(offset, false);
         if (isHeld()
             || engine.changeLog().isOverloaded()
+            || (engine.memory().disk().isSpent() && !engine.writeRefusal().isLogFull())
             || isHeldBySnapshot()
             || !persistence.log().limitBacklog()) {
           pause(WAIT_MILLIS);

@@ -209,6 +209,24 @@ class SmallVolumeTest {
   }
 
   @Test
+  void aReplicaWaitsForItsRewritesInsteadOfFillingTheDisk() {
+    try (MiniRedis master = MiniRedis.start();
+        TestClient writer = new TestClient("127.0.0.1", master.port())) {
+      start("replicaof", "127.0.0.1 " + master.port(), "rdb-key-save-delay", "1000");
+      Await.patiently("it follows", () -> client.send("INFO").contains("master_link_status:up"));
+      String value = payload();
+      for (int i = 0; i < 2 * JOBS_IN_VOLUME; i++) {
+        writer.send("SET", "k" + i % 1000, value);
+      }
+      writer.send("SET", "last", "1");
+      Await.patiently("it has caught up", () -> client.send("GET", "last").equals("1"));
+      client.send("REPLICAOF", "NO", "ONE");
+      assertThat(client.send("SET", "k", "v")).isEqualTo("+OK");
+      assertThat(reports("aof_rewrites_consecutive_failures:0")).isTrue();
+    }
+  }
+
+  @Test
   void withoutRewritesTheLogLeavesRoomForOneOnRequest() {
     start("auto-aof-rewrite-percentage", "0");
     put(100);

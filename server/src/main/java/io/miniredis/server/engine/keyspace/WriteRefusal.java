@@ -62,6 +62,11 @@ public final class WriteRefusal {
     }
   }
 
+  /** Whether writes have stopped waiting for room in the log, and are refused. */
+  public boolean isLogFull() {
+    return logIsFull;
+  }
+
   /** Sets the number of replicas that count for {@code min-replicas-to-write}. */
   public void goodReplicas(int count) {
     if (count != goodReplicas) {
