@@ -81,6 +81,11 @@ final class DirectoryHistory implements AutoCloseable {
         case "restore" -> Files.write(snapshot, backup);
         case "rm-snapshot" -> Files.delete(snapshot);
         case "rm-hidden" -> Files.deleteIfExists(directory.resolve(".appendonlydir.stopped"));
+        case "outdated-record" -> {
+          Path manifest = directory.resolve("appendonlydir/appendonly.aof.manifest");
+          String lines = Files.readString(manifest).replaceAll(" checksum.*", "");
+          Files.writeString(manifest, lines + "# mini-redis version 1 at 0:0 ended\n");
+        }
         case "rm-all" -> replaceFiles(Map.of());
         case "mv-snapshot" -> Files.move(snapshot, directory.resolve("other.rdb"));
         case "zeros" -> Files.write(changes, new byte[100_000], StandardOpenOption.APPEND);

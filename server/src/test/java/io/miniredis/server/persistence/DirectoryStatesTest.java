@@ -170,6 +170,7 @@ class DirectoryStatesTest {
           v2-ran-without                                        | ab       | !rdb   | ab
           v2-restored                                           | a        | ab     | !aof
           v2-older-after-crash                                  | ab       | ab     | !aof
+          v2-stop outdated-record                               | a        | a      | a
           v2-stop rm-hidden                                     | a        | a      | a
           v2-stop no stop no stop                               | a        | a      | a
           v2-crash-after-save no stop                           | a        | a      | a

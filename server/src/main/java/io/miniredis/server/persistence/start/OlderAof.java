@@ -138,6 +138,11 @@ record OlderAof(Disk disk, StoredAof aof, SnapshotHead base, @Nullable Path stop
     return snapshot.isEmpty() || !base.hasVersion() ? aof.end(disk) : offset;
   }
 
+  /** Whether format 2 was the last to stop here. It keeps an outdated record in the manifest. */
+  boolean hasCleanStop() throws IOException {
+    return readStop() != null;
+  }
+
   /** The hidden file counts only while the append-only file is unchanged. A torn one is none. */
   private @Nullable Stop readStop() throws IOException {
     if (stopFile == null || !disk.exists(stopFile)) {

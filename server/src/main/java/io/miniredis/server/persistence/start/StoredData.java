@@ -77,7 +77,10 @@ public final class StoredData {
     }
     String name = AofRecord.Snapshot.nameOf(snapshotFile);
     OlderAof older = new OlderAof(disk, aof, base, stopFile);
-    record = aof.record() != null ? aof.record() : older.convert(snapshot, name, snapshotId);
+    record =
+        aof.record() != null && !older.hasCleanStop()
+            ? aof.record()
+            : older.convert(snapshot, name, snapshotId);
     hasLaterCommands = aof.mayHaveCommandsAfter(disk, record.offset());
     isAtVersion = !hasLaterCommands && aof.reaches(disk, record.offset());
     isAofEmpty =
