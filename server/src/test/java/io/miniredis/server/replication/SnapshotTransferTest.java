@@ -74,7 +74,7 @@ class SnapshotTransferTest extends ReplicationTestBase {
   @Test
   void aMasterThatRefusesWritesAndPingsStillGetsAReplica() throws IOException {
     Path gone = Files.createDirectory(directory.resolve("gone"));
-    MiniRedis master = server("dir " + gone, "save 3600 1");
+    MiniRedis master = server("dir " + gone, "save 3600 1", "appendonly no");
     Files.move(gone, directory.resolve("elsewhere"));
     run(master, "SET k v", "BGSAVE");
     Await.until("the save has failed", () -> run(master, "PING").startsWith("-MISCONF"));
