@@ -140,8 +140,20 @@ class ExitStatusTest {
   }
 
   @Test
-  void itGoesOnWhenItCannotSave() throws IOException {
+  void itStopsWithoutItsSnapshotIfTheLogHasAllData() throws IOException {
     try (MiniRedisProcess server = MiniRedisProcess.start("--dbfilename", "dump.rdb");
+        Jedis jedis = connect(server)) {
+      jedis.set("a", "1");
+      Files.createDirectory(server.directory().resolve("dump.rdb")); // blocks the snapshot
+      assertThat(server.terminate()).isZero();
+      assertThat(server.log()).contains("Write error while saving DB");
+    }
+  }
+
+  @Test
+  void withoutTheLogItGoesOnWhenItCannotSave() throws IOException {
+    try (MiniRedisProcess server =
+            MiniRedisProcess.start("--dbfilename", "dump.rdb", "--appendonly", "no");
         Jedis jedis = connect(server)) {
       jedis.set("a", "1");
       Files.createDirectory(server.directory().resolve("dump.rdb")); // blocks the snapshot
