@@ -260,6 +260,7 @@ final class AppendOnlyLog implements ServerLog {
    * @return whether all changes are written
    */
   boolean close(boolean isStuck, boolean hasFinalSnapshot) {
+    aof.reserve().closeAfterRefill(); // the next server may soon own the directory
     aof.close(); // the last attempt at a failed write
     boolean isWritten = aof.failure() == null;
     Path snapshot = hasFinalSnapshot && dropsHistory() ? known.withAllChanges() : null;

@@ -202,4 +202,11 @@ public final class DiskReserve {
   public void close() {
     closed = true;
   }
+
+  /**
+   * {@linkplain #close Closes} it after a running {@link #refill}, so that the file stays as it is.
+   */
+  public synchronized void closeAfterRefill() {
+    close();
+  }
 }
