@@ -65,7 +65,10 @@ class AppendOnlyFileTest {
 
   private List<String> files() throws IOException {
     try (Stream<Path> all = Files.list(directory.resolve("appendonlydir"))) {
-      return all.map(file -> file.getFileName().toString()).sorted().toList();
+      return all.map(file -> file.getFileName().toString())
+          .filter(name -> !name.endsWith(".reserve"))
+          .sorted()
+          .toList();
     }
   }
 

@@ -146,7 +146,8 @@ class DamagedStartTest {
 
   /** Whether a file is not the server's lock file. */
   private static boolean holdsData(Path file) {
-    return Files.isRegularFile(file) && !file.getFileName().toString().startsWith(".");
+    return Files.isRegularFile(file)
+        && !file.getFileName().toString().matches("[.].*|.*[.]reserve");
   }
 
   /** Restores the original files, except for a damaged one. */

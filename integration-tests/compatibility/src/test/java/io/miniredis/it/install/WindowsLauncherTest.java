@@ -38,12 +38,12 @@ class WindowsLauncherTest {
     }
   }
 
-  private ChildProcess serviceWithOneKey() {
+  private ChildProcess serviceWithOneKey(String... settings) {
     String classPath =
         MiniRedisProcess.jar() + File.pathSeparator + Launcher.classPathOf(ServiceWrapper.class);
     ChildProcess service =
         Launcher.java("-XX:VMOptionsFile=" + BIN.resolve("windows.options"), "-cp", classPath)
-            .arguments(ServiceWrapper.class.getName(), "--port", port, "--dir", directory)
+            .arguments(ServiceWrapper.class.getName(), "--port", port, "--dir", directory, settings)
             .start()
             .awaitOutput("Ready to accept connections");
     try (TestClient client = new TestClient(port)) {
@@ -64,7 +64,7 @@ class WindowsLauncherTest {
 
   @Test
   void aStopThatCannotSaveIsAFailure() throws IOException {
-    try (ChildProcess service = serviceWithOneKey()) {
+    try (ChildProcess service = serviceWithOneKey("--appendonly", "no")) {
       Files.createDirectories(directory.resolve("dump.rdb/in-the-way"));
       service.closeInput();
 
