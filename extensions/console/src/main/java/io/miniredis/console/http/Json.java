@@ -33,6 +33,15 @@ final class Json {
   private static final int MAX_DEPTH = 16;
   private static final int MAX_DIGITS = 18; // such a number fits a long
 
+  private static final String OVER_A_LIMIT =
+      "The request's JSON is over a limit. It may have "
+          + MAX_DEPTH
+          + " levels, "
+          + MAX_TOKENS
+          + " tokens, and "
+          + MAX_DIGITS
+          + " digits in a number.";
+
   private static final JsonFactory FACTORY =
       JsonFactory.builder()
           .streamReadConstraints(
@@ -67,9 +76,8 @@ final class Json {
           throw invalid(parser);
         }
         return value;
-      } catch (StreamConstraintsException e) {
-        String limit = e.getOriginalMessage().replaceFirst(", from `.*`", ""); // Jackson's getter
-        throw new Refusal(400, "The request's JSON is over a limit. " + limit + ".");
+      } catch (StreamConstraintsException _) { // whose message has the digits of the default locale
+        throw new Refusal(400, OVER_A_LIMIT);
       } catch (JacksonException _) {
         throw invalid(parser);
       }

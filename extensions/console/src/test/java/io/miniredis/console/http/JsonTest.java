@@ -18,6 +18,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class JsonTest {
+  private static final String OVER_A_LIMIT =
+      "The request's JSON is over a limit. It may have 16 levels, 20000 tokens, and 18 digits in a"
+          + " number.";
+
   @Test
   void readsEveryKindOfValue() {
     Object json = read(" {\"a\": [1, -2, true, false, null, \"\\u00ff\\né\"], \"b\": {}}\n");
@@ -71,23 +75,20 @@ class JsonTest {
   @Test
   void limitsTheDepth() {
     assertThat(Json.countValues(read("[".repeat(16) + "]".repeat(16)))).isEqualTo(16);
-    assertThat(refusal("[".repeat(1_000_000)))
-        .isEqualTo(
-            "The request's JSON is over a limit."
-                + " Document nesting depth (17) exceeds the maximum allowed (16).");
+    assertThat(refusal("[".repeat(1_000_000))).isEqualTo(OVER_A_LIMIT);
   }
 
   @Test
   void limitsTheNumberOfTokens() {
     assertThat(Json.countValues(read("[" + "0,".repeat(19_997) + "0]"))).isEqualTo(19_999);
-    assertThat(refusal("[" + "0,".repeat(19_998) + "0]")).contains("Token count", "(20000)");
-    assertThat(refusal("{" + "\"a\":0,".repeat(10_000) + "\"a\":0}")).contains("Token count");
+    assertThat(refusal("[" + "0,".repeat(19_998) + "0]")).isEqualTo(OVER_A_LIMIT);
+    assertThat(refusal("{" + "\"a\":0,".repeat(10_000) + "\"a\":0}")).isEqualTo(OVER_A_LIMIT);
   }
 
   @Test
   void limitsTheDigitsOfANumber() {
     assertThat(read("[-" + "9".repeat(18) + "]")).isEqualTo(List.of(-999_999_999_999_999_999L));
-    assertThat(refusal("[" + "9".repeat(19) + "]")).contains("Number value length", "(18)");
+    assertThat(refusal("[" + "9".repeat(19) + "]")).isEqualTo(OVER_A_LIMIT);
     assertThat(refusal("[" + "9".repeat(1_000_000) + "]")).contains("over a limit");
   }
 
