@@ -7,7 +7,6 @@ import io.miniredis.server.engine.cron.ActiveExpiry;
 import io.miniredis.server.engine.cron.ClientTimeouts;
 import io.miniredis.server.engine.cron.KeySizeSampler;
 import io.miniredis.server.engine.cron.LoadSampler;
-import io.miniredis.server.engine.cron.LogStallDetector;
 import io.miniredis.server.engine.keyspace.ServerConditions;
 import io.miniredis.server.engine.memory.HeapLimits;
 import io.miniredis.server.engine.stats.CommandStats;

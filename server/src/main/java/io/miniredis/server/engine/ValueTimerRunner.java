@@ -10,7 +10,6 @@ import io.miniredis.server.engine.client.Session;
 import io.miniredis.server.engine.clock.Clock;
 import io.miniredis.server.engine.clock.MonotonicMillis;
 import io.miniredis.server.engine.clock.TimerQueue;
-import io.miniredis.server.engine.cron.LogStallDetector;
 import io.miniredis.server.engine.keyspace.BusyScript;
 import io.miniredis.server.engine.keyspace.DatabaseShard;
 import io.miniredis.server.engine.keyspace.KeyEntry;

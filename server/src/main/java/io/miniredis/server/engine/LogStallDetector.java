@@ -1,4 +1,4 @@
-package io.miniredis.server.engine.cron;
+package io.miniredis.server.engine;
 
 import io.miniredis.server.engine.changelog.ChangeLog;
 import io.miniredis.server.engine.clock.Downtime;
