@@ -17,12 +17,15 @@ public final class FeatureVersion {
   /** Queues limit and erase job groups, and keep the ids of dead jobs. */
   public static final int JOB_GROUP_LIMITS = 2;
 
+  /** Queues log steps of the wall clock, revoked leases and changes of GROUPWINDOW. */
+  public static final int CLOCK_STEPS = 3;
+
   /** The version of a node that has not been part of a deployment yet. */
   public static final int NONE = 0;
 
   // private, since the compiler would copy them into other modules
   private static final int OLDEST = 1;
-  private static final int NEWEST = 2;
+  private static final int NEWEST = 3;
 
   private FeatureVersion() {}
 
