@@ -229,7 +229,7 @@ class QueueChangeLogTest extends ChangeLogTestBase {
   @Test
   void repeatingJobsAreLoggedWithTheirNextTime() throws Exception {
     assertThat(logged("Q.REPEAT q n EVERY 100 p"))
-        .contains("Q.APPLY q REPEAT n p 100  0  0 1700000000100");
+        .contains("Q.APPLY q REPEAT n p 100  1  0 1700000000100");
     int before = commands().size();
     local.advance(Duration.ofMillis(100));
     assertThat(later(before))
@@ -242,6 +242,9 @@ class QueueChangeLogTest extends ChangeLogTestBase {
     local.advance(Duration.ofMillis(100));
     assertThat(later(idle))
         .containsExactly("MULTI", "Q.APPLY q SKIP n 1", "Q.APPLY q NEXT n 1700000000300 1", "EXEC");
+    assertThat(logged("Q.REPEAT q n EVERY 100 MISSED SKIP p"))
+        .containsExactly("Q.APPLY q REPEAT n p 100  0  0 1700000000300 1");
+    assertThat(logged("Q.REPEAT q n EVERY 100 p")).isEmpty();
     assertThat(logged("Q.UNREPEAT q n")).containsExactly("Q.UNREPEAT q n");
   }
 

@@ -36,13 +36,15 @@ final class QueueRepeats {
   /**
    * Schedules a repeating job: at a fixed interval, for the first time after one interval, or at
    * the times of a {@link CronExpression}, in UTC or another time zone. The queue is created if
-   * absent. Replies OK. An existing name is replaced; if nothing about it is new, its time stays as
-   * it is.
+   * absent. Replies OK. An existing name is replaced; if nothing about it is new, or only MISSED, its
+   * time stays as it is.
    *
    * <p>While the job of the last time is neither done nor dead, none is put; if it waits for a
-   * retry, it runs at once instead. A time is missed if the server was down then, and for ten
-   * minutes after it. With MISSED RUN a job is put nevertheless, one for all missed times. A full
-   * queue gets its job all the same.
+   * retry, it runs at once instead. A full queue gets its job all the same.
+   *
+   * <p>After downtime, MISSED RUN puts one job for all times that have passed. MISSED SKIP puts it
+   * only if the latest of them is at most ten minutes ago. Without MISSED, a new schedule gets RUN,
+   * and an existing one keeps its rule.
    *
    * <p>NX restores a repeating job that the server may have lost, and undoes no change: the reply
    * is nil if the name exists, or if Q.UNREPEAT or Q.SHUTDOWN has removed it.
@@ -56,7 +58,8 @@ final class QueueRepeats {
     QueueArguments.id(call, 2);
     int end = call.argc() - 1;
     boolean ifMissing = (end - FIRST_OPTION) % 2 == 1 && call.argIs(end - 1, "NX");
-    RepeatSchedule schedule = schedule(call, ifMissing ? end - 1 : end);
+    Request request = request(call, ifMissing ? end - 1 : end);
+    RepeatSchedule schedule = request.schedule;
     QueueValue present = call.find(1, QueueValue.TYPE);
     NewNames.checkSchedule(present, call.arg(2));
     NewNames.checkGroup(present, schedule.groupName());
@@ -74,21 +77,30 @@ final class QueueRepeats {
       throw QueueErrors.NO_PRIORITIES;
     }
     Slice payload = call.arg(call.argc() - 1);
+    if (old != null && !request.hasMissed) {
+      schedule = schedule.withRunsMissed(old.schedule().runsMissed());
+    }
     if (old == null
-        || !old.schedule().equals(schedule)
+        || !old.schedule().withRunsMissed(schedule.runsMissed()).equals(schedule)
         || !old.payload(call.scratch()).contentEquals(payload)) {
       RepeatScheduler.start(
           call, queue, name, payload, schedule, old == null ? null : old.pending());
+      call.changed(1, QueueEvents.REPEAT);
+    } else if (!old.schedule().equals(schedule)) {
+      RepeatScheduler.replaceKeepingTime(call, queue, old, schedule);
       call.changed(1, QueueEvents.REPEAT);
     }
     call.reply().simple("OK");
   }
 
+  /** The schedule that Q.REPEAT gives a new name, and whether the client has sent MISSED. */
+  private record Request(RepeatSchedule schedule, boolean hasMissed) {}
+
   /**
    * Parses EVERY or CRON, and the options that follow it up to argument index {@code end},
    * exclusive.
    */
-  private static RepeatSchedule schedule(Call call, int end) {
+  private static Request request(Call call, int end) {
     long every = 0;
     String cron = "";
     if (call.argIs(3, "EVERY")) {
@@ -102,7 +114,8 @@ final class QueueRepeats {
       throw QueueArguments.unexpected(call.arg(3));
     }
     boolean hasZone = false;
-    boolean runsMissed = false;
+    boolean hasMissed = false;
+    boolean runsMissed = true;
     String group = "";
     long priority = 0;
     for (int i = FIRST_OPTION; i < end; i += 2) {
@@ -119,6 +132,7 @@ final class QueueRepeats {
       } else if (call.argIs(i, "PRIORITY")) {
         priority = QueueArguments.integer(call, i + 1, "PRIORITY");
       } else if (call.argIs(i, "MISSED")) {
+        hasMissed = true;
         runsMissed = call.argIs(i + 1, "RUN");
         if (!runsMissed && !call.argIs(i + 1, "SKIP")) {
           throw QueueErrors.MISSED;
@@ -127,7 +141,7 @@ final class QueueRepeats {
         throw QueueArguments.unexpected(call.arg(i));
       }
     }
-    return new RepeatSchedule(every, cron, runsMissed, group, priority);
+    return new Request(new RepeatSchedule(every, cron, runsMissed, group, priority), hasMissed);
   }
 
   static final CommandSpec Q_REPEATS =

@@ -4,6 +4,7 @@ import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.clock.MonotonicMillis;
 import io.miniredis.server.queue.cron.CronExpression;
 import io.miniredis.server.queue.value.JobAttribute;
+import io.miniredis.server.queue.value.OperationReader;
 import io.miniredis.server.queue.value.QueueEvents;
 import io.miniredis.server.queue.value.QueueJob;
 import io.miniredis.server.queue.value.QueueOperations;
@@ -12,12 +13,15 @@ import io.miniredis.server.queue.value.RepeatSchedule;
 import io.miniredis.server.queue.value.RepeatingJob;
 import io.miniredis.server.value.bytes.Slice;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Puts repeating jobs at their times. Intervals follow the monotonic clock, and cron expressions
  * the wall clock, which may be adjusted at any moment.
  */
 final class RepeatScheduler {
+  private static final Logger LOG = LoggerFactory.getLogger(RepeatScheduler.class);
   private static final long LOOKED_AFTER = 60_000; // the longest sleep
   private static final long LATE = 600_000; // for instance after a restart; later is missed
   private static final int MAX_COUNTED =
@@ -44,13 +48,21 @@ final class RepeatScheduler {
       call.resized(1);
       return;
     }
-    boolean missed = now - at > LATE && !repeat.schedule().runsMissed();
+    boolean missed = !repeat.schedule().runsMissed() && isLatestTimeMissed(repeat, now);
     QueueJob pending = repeat.pending();
     boolean put = pending == null && !missed && hasRoom(call, repeat);
     boolean retries = pending != null && pending.awaitsRetry() && !missed;
     long skipped = timesDue(repeat, now) - (put || retries ? 1 : 0);
     if (skipped > 0) {
       QueueOperations.SKIP.apply(call, queue, repeat, skipped);
+    }
+    if (missed) {
+      LOG.warn(
+          "The repeating job '{}' of queue '{}' is more than {} minutes late, and MISSED SKIP skips"
+              + " its run. Q.TRIGGER runs it now",
+          printable(repeat.name(new Slice())),
+          printable(call.arg(1)),
+          LATE / 60_000);
     }
     if (pending != null && retries) {
       QueueTimedWork.endDelay(call, queue, pending);
@@ -62,6 +74,20 @@ final class RepeatScheduler {
     } else {
       call.resized(1);
     }
+  }
+
+  /** Whether even the latest of the times that are due is more than {@link #LATE} ago. */
+  private static boolean isLatestTimeMissed(RepeatingJob repeat, long now) {
+    long late = now - repeat.at();
+    if (late <= LATE) {
+      return false;
+    }
+    long every = repeat.schedule().every();
+    if (every > 0) {
+      return late % every > LATE;
+    }
+    CronExpression cron = CronExpression.parse(repeat.schedule().cron());
+    return cron == null || cron.next(now - LATE - 1) > now;
   }
 
   /** The number of scheduled runs that are due by now, including missed ones. */
@@ -76,6 +102,10 @@ final class RepeatScheduler {
       at = cron == null ? Long.MAX_VALUE : cron.next(at);
     }
     return times;
+  }
+
+  private static String printable(Slice name) {
+    return OperationReader.shortened(name).replaceAll("\\p{Cntrl}", "?");
   }
 
   private static boolean hasRoom(Call call, RepeatingJob repeat) {
@@ -146,6 +176,17 @@ final class RepeatScheduler {
     QueueOperations.REPEAT
         .apply(call, queue, name, payload, schedule, at, pending, timer(call, schedule, at))
         .foundAt(call.time());
+  }
+
+  /** Replaces the schedule of a repeating job with one that has the same times. */
+  static void replaceKeepingTime(
+      Call call, QueueValue queue, RepeatingJob old, RepeatSchedule schedule) {
+    Slice name = old.name(new Slice());
+    Slice payload = old.payload(new Slice());
+    long at = old.at();
+    QueueOperations.REPEAT
+        .apply(call, queue, name, payload, schedule, at, old.pending(), timer(call, schedule, at))
+        .foundAt(old.foundAt());
   }
 
   /**

@@ -15,6 +15,10 @@ import java.nio.charset.StandardCharsets;
  */
 public record RepeatSchedule(
     long every, String cron, boolean runsMissed, String group, long priority) {
+  public RepeatSchedule withRunsMissed(boolean runs) {
+    return new RepeatSchedule(every, cron, runs, group, priority);
+  }
+
   public Slice groupName() {
     return Slice.of(group.getBytes(StandardCharsets.ISO_8859_1));
   }

@@ -3,6 +3,7 @@ package io.miniredis.server.queue.command;
 import static io.miniredis.testkit.ReplyText.jobs;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.miniredis.server.testing.TestLogs;
 import io.miniredis.testkit.TestClient;
 import java.time.Duration;
 import java.time.Instant;
@@ -49,7 +50,7 @@ class QueueRepeatTest extends QueueTestBase {
     assertThat(send("Q.LEN q")).isEqualTo(":1");
     assertThat(send("Q.REPEATS q"))
         .isEqualTo(
-            "[[name tick every :1000 cron nil zone nil missed skip payload work next :1700000003000 pending 1 skipped :1]]");
+            "[[name tick every :1000 cron nil zone nil missed run payload work next :1700000003000 pending 1 skipped :1]]");
     send("Q.GET q");
     send("Q.DONE q 1");
     pass(10_200);
@@ -94,7 +95,7 @@ class QueueRepeatTest extends QueueTestBase {
     client.send("Q.REPEAT", "q", "quarter", "CRON", "*/15 * * * *", "p");
     assertThat(send("Q.REPEATS q"))
         .isEqualTo(
-            "[[name quarter every nil cron '*/15 * * * *' zone UTC missed skip payload p next"
+            "[[name quarter every nil cron '*/15 * * * *' zone UTC missed run payload p next"
                 + " :1700000100000 pending nil skipped :0]]");
     pass(99_999);
     assertThat(send("Q.LEN q")).isEqualTo(":0");
@@ -107,7 +108,7 @@ class QueueRepeatTest extends QueueTestBase {
   void cronFollowsATimeZone() {
     client.send("Q.REPEAT", "q", "n", "CRON", "0 4 * * *", "ZONE", "Asia/Tokyo", "p");
     assertThat(send("Q.REPEATS q"))
-        .contains("cron '0 4 * * *' zone Asia/Tokyo missed skip")
+        .contains("cron '0 4 * * *' zone Asia/Tokyo missed run")
         .contains("next :1700074800000"); // 2023-11-15T19:00:00Z
   }
 
@@ -175,6 +176,104 @@ class QueueRepeatTest extends QueueTestBase {
     pass(1);
     assertThat(send("Q.LEN q")).isEqualTo(length);
     assertThat(send("Q.REPEATS q")).contains("next :1700006400000"); // midnight
+  }
+
+  @Test
+  void aMonthlyJobRunsLateByDefault() {
+    client.send("Q.REPEAT", "q", "n", "CRON", "@monthly", "p");
+    passUntil("2023-12-01T00:15:00Z");
+    assertThat(send("Q.LEN q")).isEqualTo(":1");
+    assertThat(send("Q.REPEATS q")).contains(next("2024-01-01T00:00:00Z") + " pending 1 skipped :0");
+  }
+
+  @Test
+  void missedSkipSkipsALateRunAndLogsIt() {
+    client.send("Q.REPEAT", "q", "n", "CRON", "@monthly", "MISSED", "SKIP", "p");
+    passUntil("2023-12-01T00:15:00Z");
+    assertThat(send("Q.LEN q")).isEqualTo(":0");
+    assertThat(send("Q.REPEATS q"))
+        .contains(next("2024-01-01T00:00:00Z") + " pending nil skipped :1");
+    assertThat(TestLogs.takeWarnings())
+        .singleElement()
+        .asString()
+        .contains("The repeating job 'n' of queue 'q' is more than 10 minutes late");
+  }
+
+  /** Each schedule has three times in the downtime, the last at 01:00 or 01:13:20. */
+  @ParameterizedTest
+  @CsvSource({
+    "CRON,  0 * * * *, SKIP, 01:02:00,     1",
+    "CRON,  0 * * * *, SKIP, 01:10:00,     1",
+    "CRON,  0 * * * *, SKIP, 01:10:00.001, 0",
+    "CRON,  @hourly,   SKIP, 01:00:00,     1",
+    "CRON,  @hourly,   SKIP, 01:59:59,     0",
+    "CRON,  @hourly,   RUN,  01:59:59,     1",
+    "EVERY, 3600000,   SKIP, 01:15:20,     1",
+    "EVERY, 3600000,   SKIP, 01:23:20,     1",
+    "EVERY, 3600000,   SKIP, 01:23:20.001, 0",
+    "EVERY, 3600000,   RUN,  02:13:19,     1",
+  })
+  void ofSeveralMissedTimesTheLatestDecides(
+      String kind, String times, String rule, String back, int jobs) {
+    client.send("Q.REPEAT", "q", "n", kind, times, "MISSED", rule, "p");
+    passUntil("2023-11-15T" + back + "Z");
+    assertThat(send("Q.LEN q")).isEqualTo(":" + jobs);
+    assertThat(send("Q.REPEATS q")).contains("skipped :" + (3 - jobs));
+  }
+
+  @Test
+  void missedSkipFindsTheLatestOfMoreTimesThanItCounts() {
+    client.send("Q.REPEAT", "q", "n", "CRON", "* * * * *", "MISSED", "SKIP", "p");
+    passUntil("2024-11-14T00:00:30Z");
+    assertThat(send("Q.LEN q")).isEqualTo(":1");
+  }
+
+  @Test
+  void anExistingScheduleKeepsItsRuleUnlessMissedIsSent() {
+    send("Q.REPEAT q n EVERY 1000 MISSED SKIP p");
+    send("Q.REPEAT q n EVERY 1000 p");
+    assertThat(send("Q.REPEATS q")).contains("missed skip");
+    send("Q.REPEAT q n EVERY 2000 other");
+    assertThat(send("Q.REPEATS q")).contains("every :2000 cron nil zone nil missed skip");
+    send("Q.UNREPEAT q n");
+    send("Q.REPEAT q n EVERY 2000 other");
+    assertThat(send("Q.REPEATS q")).contains("missed run");
+  }
+
+  @Test
+  void changingOnlyTheRuleKeepsTheNextTimeAndThePendingJob() {
+    send("Q.REPEAT q n EVERY 1000 MISSED SKIP p");
+    pass(1000);
+    pass(1600);
+    String rest = " payload p next :1700000003000 pending 1 skipped :1";
+
+    send("Q.REPEAT q n EVERY 1000 MISSED RUN p");
+    assertThat(send("Q.REPEATS q")).contains("missed run" + rest);
+    send("Q.REPEAT q n EVERY 1000 MISSED SKIP p");
+    assertThat(send("Q.REPEATS q")).contains("missed skip" + rest);
+
+    send("Q.CANCEL q 1");
+    pass(399);
+    assertThat(send("Q.LEN q")).isEqualTo(":0");
+    pass(1);
+    assertThat(send("Q.LEN q")).isEqualTo(":1");
+  }
+
+  @Test
+  void aRunThatIsDueSurvivesAChangeOfTheRule() {
+    client.send("Q.REPEAT", "q", "n", "CRON", "@daily", "MISSED", "SKIP", "p");
+    server.clock().adjust(Duration.ofHours(5));
+    client.send("Q.REPEAT", "q", "n", "CRON", "@daily", "MISSED", "RUN", "p");
+    pass(1);
+    assertThat(send("Q.LEN q")).isEqualTo(":1");
+  }
+
+  private void passUntil(String time) {
+    pass(Instant.parse(time).toEpochMilli() - server.clock().millis());
+  }
+
+  private static String next(String time) {
+    return "next :" + Instant.parse(time).toEpochMilli();
   }
 
   @Test
