@@ -5,18 +5,25 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.miniredis.server.queue.cron.CronExpression;
 import io.miniredis.testkit.Sample;
 import java.time.Instant;
+import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.time.ZonedDateTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Six fields and macros mean to a repeating job what they mean to Spring, which is the oracle. */
+/**
+ * Six fields and macros mean to a repeating job what they mean to Spring, which is the oracle.
+ * Unless an expression matches every hour, Spring supplies its local times, and a change of the
+ * clocks neither skips nor repeats one.
+ */
 class CronAsInSpringTest {
   // The clocks of the last five change at midnight, by half an hour, or at a quarter to three.
   private static final List<String> ZONES =
@@ -146,9 +153,19 @@ class CronAsInSpringTest {
 
   @ParameterizedTest
   @CsvSource({
-    "0 0 9 1W * *, 2029-09-02T00:57Z, 2029-10-01T09:00Z",
-    "0 0 0 * * *, 2031-11-01T00:00-04:00[America/Havana], 2031-11-02T00:00-05:00"
+    "0 30 2 * * *, 2027-03-27T12:00+01:00[Europe/Berlin], 2027-03-29T02:30+02:00, 2027-03-28T03:00+02:00",
+    "0 30 2 * * *, 2027-10-31T02:30+02:00[Europe/Berlin], 2027-10-31T02:30+01:00, 2027-11-01T02:30+01:00",
+    "0 0 0 * * *, 2031-11-01T00:00-04:00[America/Havana], 2031-11-02T00:00-05:00, 2031-11-02T00:00-04:00"
   })
+  void unlikeInSpringADailyTimeRunsOnceWhenTheClocksChange(
+      String expression, ZonedDateTime from, ZonedDateTime inSpring, ZonedDateTime next) {
+    assertThat(org.springframework.scheduling.support.CronExpression.parse(expression).next(from))
+        .isEqualTo(inSpring);
+    assertThat(ours(expression, from)).isEqualTo(next);
+  }
+
+  @ParameterizedTest
+  @CsvSource("0 0 9 1W * *, 2029-09-02T00:57Z, 2029-10-01T09:00Z")
   void aTimeThatSpringMissesIsNotDue(String expression, ZonedDateTime from, ZonedDateTime next) {
     assertThat(org.springframework.scheduling.support.CronExpression.parse(expression).next(from))
         .isEqualTo(next);
@@ -186,7 +203,8 @@ class CronAsInSpringTest {
     }
     ZonedDateTime time = start.atZone(zone);
     for (int i = 0; i < 5 && time != null; i++) {
-      ZonedDateTime expected = spring.next(time);
+      ZonedDateTime expected =
+          matchesEveryHour(expression) ? spring.next(time) : byLocalTime(spring::next, time);
       ZonedDateTime actual = ours(expression, time);
       boolean springFails = expected == null || !expected.isAfter(time);
       if (springFails ? actual != null && !actual.isAfter(time) : !expected.equals(actual)) {
@@ -194,6 +212,39 @@ class CronAsInSpringTest {
         return;
       }
       time = actual;
+    }
+  }
+
+  private static boolean matchesEveryHour(String expression) {
+    if (expression.contains("@")) {
+      return expression.equals("@hourly");
+    }
+    var hours =
+        org.springframework.scheduling.support.CronExpression.parse(
+            "0 0 " + expression.split(" ")[2] + " * * *");
+    LocalDateTime midnight = LocalDateTime.of(2027, 1, 1, 0, 0);
+    return IntStream.range(0, 24)
+        .mapToObj(midnight::plusHours)
+        .allMatch(hour -> hour.equals(hours.next(hour.minusSeconds(1))));
+  }
+
+  /** Spring's first local time that the clocks have not reached yet, at the moment when they do. */
+  private static ZonedDateTime byLocalTime(
+      UnaryOperator<LocalDateTime> spring, ZonedDateTime after) {
+    LocalDateTime local = after.toLocalDateTime();
+    while (true) {
+      LocalDateTime next = spring.apply(local);
+      if (next == null || !next.isAfter(local)) {
+        return null;
+      }
+      var change = after.getZone().getRules().getTransition(next);
+      ZonedDateTime reached =
+          (change != null && change.isGap() ? change.getDateTimeAfter() : next)
+              .atZone(after.getZone());
+      if (reached.isAfter(after)) {
+        return reached;
+      }
+      local = next;
     }
   }
 

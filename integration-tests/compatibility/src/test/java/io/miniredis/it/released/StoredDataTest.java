@@ -104,6 +104,29 @@ class StoredDataTest {
     options.forEach(line -> assertThat(send(line)).as(line).doesNotStartWith("-"));
   }
 
+  @Test
+  void aGroupStoresOnlyCronExpressionsThatItsFeatureVersionCanRead() {
+    server.configure("--cluster-nodes", server.address(), "--cluster-max-feature-version", "2");
+    server.start(candidate);
+    List<String> extended = List.of("*/60 * * * *", "0 */24 * * *", "0 9 * * SAT-SUN");
+    assertThat(repeat("0 0 9 * * SAT-SUN")).isEqualTo("+OK");
+    assertThat(repeat("*/59 */23 */31 */12 SUN-SUN/7")).isEqualTo("+OK");
+    for (String cron : extended) {
+      assertThat(repeat(cron)).as(cron).contains("needs feature version 3");
+      assertThat(server.send("Q.APPLY", "q", "REPEAT", "n", "p", "0", cron, "1", "", "0", "1"))
+          .as(cron)
+          .contains("needs feature version 3");
+    }
+
+    assertThat(send("CONFIG SET cluster-max-feature-version 3")).isEqualTo("+OK");
+    Await.patiently("version 3 is active", () -> repeat(extended.getFirst()).equals("+OK"));
+    extended.forEach(cron -> assertThat(repeat(cron)).as(cron).isEqualTo("+OK"));
+  }
+
+  private String repeat(String cron) {
+    return server.send("Q.REPEAT", "q", "n", "CRON", cron, "p");
+  }
+
   /** In feature version 1, the id of a dead job is free, and a put with it deletes that job. */
   private void reuseIds() {
     send("Q.CREATE stays DEDUP 600000");

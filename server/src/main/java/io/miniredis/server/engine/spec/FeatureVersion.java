@@ -20,6 +20,9 @@ public final class FeatureVersion {
   /** Queues log steps of the wall clock, revoked leases and changes of GROUPWINDOW. */
   public static final int CLOCK_STEPS = 3;
 
+  /** Five cron fields take a step of 60 minutes or 24 hours, and a range up to SUN. */
+  public static final int EXTENDED_CRON = 3;
+
   /** The version of a node that has not been part of a deployment yet. */
   public static final int NONE = 0;
 

@@ -1,6 +1,7 @@
 package io.miniredis.server.queue.command;
 
 import io.miniredis.server.engine.spec.CommandError;
+import io.miniredis.server.queue.cron.InvalidCronException;
 import io.miniredis.server.engine.spec.StableErrors;
 import io.miniredis.server.value.bytes.Slice;
 
@@ -64,10 +65,7 @@ final class QueueErrors {
   private QueueErrors() {}
 
   /** The error for the invalid cron expression of a repeating job. */
-  static CommandError cron(Slice name) {
-    return CommandError.of(
-        "ERR CRON of "
-            + name
-            + " must be five fields of crontab(5), six fields of Spring or a macro such as @hourly, and match some date");
+  static CommandError cron(Slice name, InvalidCronException problem) {
+    return CommandError.of("ERR CRON of " + name + " " + problem.getMessage());
   }
 }

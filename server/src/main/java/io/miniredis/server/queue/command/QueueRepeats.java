@@ -5,6 +5,7 @@ import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.Right;
 import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.queue.cron.CronExpression;
+import io.miniredis.server.queue.cron.InvalidCronException;
 import io.miniredis.server.queue.value.CommandOperations;
 import io.miniredis.server.queue.value.QueueEvents;
 import io.miniredis.server.queue.value.QueueJob;
@@ -49,7 +50,7 @@ final class QueueRepeats {
    * <p>NX restores a repeating job that the server may have lost, and undoes no change: the reply
    * is nil if the name exists, or if Q.UNREPEAT or Q.SHUTDOWN has removed it.
    *
-   * <p>Checked in this order: the right to put jobs (NOPERM), the name, the options in their order,
+   * <p>Checked in this order: the right to put jobs (NOPERM), the name, the options in their order, the feature version,
    * the key's type, that new names are UTF-8, that the queue is not shut down (QUEUESHUTDOWN), that
    * it has priorities if one is given.
    */
@@ -60,6 +61,7 @@ final class QueueRepeats {
     boolean ifMissing = (end - FIRST_OPTION) % 2 == 1 && call.argIs(end - 1, "NX");
     Request request = request(call, ifMissing ? end - 1 : end);
     RepeatSchedule schedule = request.schedule;
+    schedule.requireFeatures(call);
     QueueValue present = call.find(1, QueueValue.TYPE);
     NewNames.checkSchedule(present, call.arg(2));
     NewNames.checkGroup(present, schedule.groupName());
@@ -107,8 +109,10 @@ final class QueueRepeats {
       every = QueueArguments.millis(call, 4, "EVERY", 1);
     } else if (call.argIs(3, "CRON")) {
       cron = call.arg(4).toString();
-      if (CronExpression.parse(cron) == null) {
-        throw QueueErrors.cron(call.arg(2));
+      try {
+        CronExpression.of(cron);
+      } catch (InvalidCronException e) {
+        throw QueueErrors.cron(call.arg(2), e);
       }
     } else {
       throw QueueArguments.unexpected(call.arg(3));

@@ -1,7 +1,12 @@
 package io.miniredis.server.queue.cron;
 
 import java.time.DateTimeException;
+import java.time.Instant;
+import java.time.LocalDateTime;
 import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.time.ZonedDateTime;
+import java.time.zone.ZoneOffsetTransition;
 import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -12,6 +17,11 @@ import org.jspecify.annotations.Nullable;
  * {@code @daily}, {@code @midnight}, {@code @weekly}, {@code @monthly}, {@code @yearly},
  * {@code @annually}. {@code CRON_TZ=Europe/Berlin} and a space in front choose a time zone instead
  * of UTC.
+ *
+ * <p>Daylight saving time has the same effect in both dialects. When clocks go forward, the times
+ * that do not exist are replaced by the moment of the change. When they go back, a time that comes
+ * twice counts the first time. An expression that matches in every hour follows elapsed time
+ * instead, as in cron(8), so it neither skips nor doubles an interval.
  */
 public final class CronExpression {
   private static final Map<String, String> MACROS =
@@ -27,9 +37,11 @@ public final class CronExpression {
   private static final long MINUTE = 60_000;
   private static final String ZONE = "CRON_TZ=";
 
+  private final ZoneId zone;
   private final CronFields fields;
 
-  private CronExpression(CronFields fields) {
+  private CronExpression(ZoneId zone, CronFields fields) {
+    this.zone = zone;
     this.fields = fields;
   }
 
@@ -57,38 +69,81 @@ public final class CronExpression {
    * @return null if it is invalid, or never matches
    */
   public static @Nullable CronExpression parse(String text) {
-    if (text.startsWith(ZONE) && text.indexOf(' ') < 0) {
+    try {
+      return of(text);
+    } catch (InvalidCronException e) {
       return null;
+    }
+  }
+
+  /**
+   * Parses an expression.
+   *
+   * @throws InvalidCronException if it is invalid, or never matches
+   */
+  public static CronExpression of(String text) {
+    if ((text.startsWith(ZONE) && text.indexOf(' ') < 0)
+        || withoutZone(text).length() > MAX_LENGTH) {
+      throw InvalidCronException.expression();
     }
     ZoneId zone;
     try {
       zone = ZoneId.of(zone(text));
     } catch (DateTimeException e) {
-      return null;
-    }
-
-    if (withoutZone(text).length() > MAX_LENGTH) {
-      return null;
+      throw InvalidCronException.zone();
     }
     String expression = withoutZone(text).strip();
     String[] words =
         MACROS.getOrDefault(expression.toLowerCase(Locale.ROOT), expression).split("[ \t]+");
     CronFields fields =
         switch (words.length) {
-          case CrontabFields.COUNT -> CrontabFields.parse(zone, words);
-          case SpringCronFields.COUNT -> SpringCronFields.parse(zone, words);
-          default -> null;
+          case CrontabFields.COUNT -> new CrontabFields(words);
+          case SpringCronFields.COUNT -> new SpringCronFields(words);
+          default -> throw InvalidCronException.expression();
         };
-    return fields == null || fields.next(0) == CronFields.NEVER ? null : new CronExpression(fields);
+    if (fields.next(Instant.EPOCH.atZone(zone)) == null) {
+      throw InvalidCronException.expression();
+    }
+    return new CronExpression(zone, fields);
   }
 
   /**
-   * Returns the next matching time after a time, both in milliseconds since the epoch.
+   * Returns the next matching time after a time, both in milliseconds since the epoch; {@link
+   * Long#MAX_VALUE} if there is none.
    *
    * @throws ArithmeticException if the result is beyond the range of dates
    */
   public long next(long after) {
-    return fields.next(after);
+    ZonedDateTime start = Instant.ofEpochMilli(after).atZone(zone);
+    if (fields.matchesEveryHour()) {
+      ZonedDateTime next = fields.next(start);
+      return next == null ? Long.MAX_VALUE : next.toInstant().toEpochMilli();
+    }
+    // UTC has each local time exactly once.
+    ZonedDateTime next = fields.next(latestLocalTime(start).atZone(ZoneOffset.UTC));
+    return next == null ? Long.MAX_VALUE : firstReached(next.toLocalDateTime()).toEpochMilli();
+  }
+
+  /** The latest time that the clocks have shown so far, which is ahead of a repeated time. */
+  private LocalDateTime latestLocalTime(ZonedDateTime time) {
+    ZoneOffsetTransition change = zone.getRules().getTransition(time.toLocalDateTime());
+    return change != null && time.getOffset().equals(change.getOffsetAfter())
+        ? change.getDateTimeBefore().minusNanos(1)
+        : time.toLocalDateTime();
+  }
+
+  /** The first moment at which the clocks show this local time or a later one. */
+  private Instant firstReached(LocalDateTime time) {
+    ZoneOffsetTransition change = zone.getRules().getTransition(time);
+    return change != null && change.isGap() ? change.getInstant() : time.atZone(zone).toInstant();
+  }
+
+  /**
+   * Whether five fields have a step of 60 minutes or 24 hours, or a range up to {@code SUN}, which
+   * the first two feature versions cannot parse.
+   */
+  public boolean hasExtendedSyntax() {
+    return fields instanceof CrontabFields crontab && crontab.hasExtendedSyntax();
   }
 
   /**

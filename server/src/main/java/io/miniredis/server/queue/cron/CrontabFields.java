@@ -2,12 +2,8 @@ package io.miniredis.server.queue.cron;
 
 import static java.time.temporal.ChronoUnit.MINUTES;
 
-import java.time.Instant;
 import java.time.LocalDate;
-import java.time.LocalDateTime;
-import java.time.ZoneId;
 import java.time.ZonedDateTime;
-import java.time.zone.ZoneOffsetTransition;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
@@ -16,53 +12,82 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A field is a list of {@code *}, numbers, three-letter names (months and days) and ranges of
  * these, each with an optional step: {@code MON-FRI}, {@code 0-30/10}, {@code 5/15} (from 5 on).
- * Days of the week are 0 to 7, where 0 and 7 are Sunday. If neither day field begins with {@code
+ * Days of the week are 0 to 7, where 0 and 7 are Sunday, so a range may start or end with {@code SUN}. A step may be as long as its field, such as 60 minutes. A longer one is refused, since it would not be the interval between the runs. If neither day field begins with {@code
  * *}, a day needs to match only one of them.
- *
- * <p>When clocks go forward, a time that does not exist is replaced by the moment of the change.
- * When they go back, a time that comes twice counts once. An expression that matches in every hour
- * ignores both, as in cron(8).
  */
 final class CrontabFields implements CronFields {
   static final int COUNT = 5;
-  private static final String MONTHS = "JANFEBMARAPRMAYJUNJULAUGSEPOCTNOVDEC";
-  private static final String DAYS = "SUNMONTUEWEDTHUFRISAT";
-  private static final long NONE = -1; // all bits: never a valid field
   private static final int SUNDAY = 7;
   // the longest interval between two 29ths of February
   private static final int SEARCHED_DAYS = 8 * 366 + 1;
 
   private static final long EVERY_HOUR = (1 << 24) - 1;
 
-  private final ZoneId zone;
+  /**
+   * The values of a field, from {@code min} to {@code max}.
+   *
+   * @param cycle the number of distinct values
+   * @param names those of the values from {@code min} on, with three letters each
+   */
+  private record Field(String name, int min, int max, int cycle, String names) {
+    static final Field MINUTE = new Field("minute", 0, 59, 60, "");
+    static final Field HOUR = new Field("hour", 0, 23, 24, "");
+    static final Field DAY_OF_MONTH = new Field("day-of-month", 1, 31, 31, "");
+    static final Field MONTH =
+        new Field("month", 1, 12, 12, "JANFEBMARAPRMAYJUNJULAUGSEPOCTNOVDEC");
+    static final Field DAY_OF_WEEK =
+        new Field("day-of-week", 0, SUNDAY, 7, "SUNMONTUEWEDTHUFRISAT");
+
+    /** Parses a number or a name. */
+    int value(String text) {
+      int at = text.length() == 3 ? names.indexOf(text.toUpperCase(Locale.ROOT)) : -1;
+      return at >= 0 && at % 3 == 0 ? at / 3 + min : number(text, min, max);
+    }
+
+    int number(String text, int least, int most) {
+      if (text.isEmpty() || text.length() > 2 || !text.chars().allMatch(c -> c >= '0' && c <= '9')) {
+        throw invalid();
+      }
+      int n = Integer.parseInt(text);
+      if (n < least || n > most) {
+        throw invalid();
+      }
+      return n;
+    }
+
+    InvalidCronException invalid() {
+      return InvalidCronException.field(
+          name,
+          min
+              + " to "
+              + max
+              + (names.isEmpty() ? "" : " or three-letter names")
+              + ", with steps of 1 to "
+              + cycle);
+    }
+  }
+
   private final long minutes;
   private final long hours;
   private final long daysOfMonth;
   private final long months;
   private final long daysOfWeek;
   private final boolean eitherDay;
+  private boolean hasExtendedSyntax;
 
-  private CrontabFields(ZoneId zone, String[] fields) {
-    this.zone = zone;
-    minutes = bits(fields[0], 0, 59, "");
-    hours = bits(fields[1], 0, 23, "");
-    daysOfMonth = bits(fields[2], 1, 31, "");
-    months = bits(fields[3], 1, 12, MONTHS);
-    long week = bits(fields[4], 0, SUNDAY, DAYS);
-    daysOfWeek = week == NONE ? NONE : week | week >>> SUNDAY & 1;
+  /**
+   * Parses the fields.
+   *
+   * @throws InvalidCronException if one is invalid
+   */
+  CrontabFields(String[] fields) {
+    minutes = bits(fields[0], Field.MINUTE);
+    hours = bits(fields[1], Field.HOUR);
+    daysOfMonth = bits(fields[2], Field.DAY_OF_MONTH);
+    months = bits(fields[3], Field.MONTH);
+    long week = bits(fields[4], Field.DAY_OF_WEEK);
+    daysOfWeek = week | week >>> SUNDAY & 1;
     eitherDay = !fields[2].startsWith("*") && !fields[4].startsWith("*");
-  }
-
-  /** Parses the fields; null if one is invalid. */
-  static @Nullable CrontabFields parse(ZoneId zone, String[] fields) {
-    CrontabFields cron = new CrontabFields(zone, fields);
-    boolean flawed =
-        cron.minutes == NONE
-            || cron.hours == NONE
-            || cron.daysOfMonth == NONE
-            || cron.months == NONE
-            || cron.daysOfWeek == NONE;
-    return flawed ? null : cron;
   }
 
   @Override
@@ -70,62 +95,48 @@ final class CrontabFields implements CronFields {
     return hours == EVERY_HOUR;
   }
 
+  /** See {@link CronExpression#hasExtendedSyntax}. */
+  boolean hasExtendedSyntax() {
+    return hasExtendedSyntax;
+  }
+
   @Override
-  public long next(long after) {
-    ZonedDateTime start = Instant.ofEpochMilli(after).atZone(zone).truncatedTo(MINUTES);
-    return matchesEveryHour() ? nextInAnyHour(start.plusMinutes(1)) : nextAtHours(start, after);
+  public @Nullable ZonedDateTime next(ZonedDateTime after) {
+    ZonedDateTime start = after.truncatedTo(MINUTES);
+    return matchesEveryHour() ? nextInAnyHour(start.plusMinutes(1)) : nextAtHours(start);
   }
 
   /**
    * Finds the next match of an expression that allows every hour. It follows elapsed time, so
    * daylight saving time neither skips nor repeats a run.
    */
-  private long nextInAnyHour(ZonedDateTime start) {
+  private @Nullable ZonedDateTime nextInAnyHour(ZonedDateTime start) {
     ZonedDateTime time = start;
     for (int days = 0; days < SEARCHED_DAYS; ) {
       if (!isDay(time.toLocalDate())) {
-        time = time.toLocalDate().plusDays(1).atStartOfDay(zone);
+        time = time.toLocalDate().plusDays(1).atStartOfDay(start.getZone());
         days++;
       } else if (has(minutes, time.getMinute())) {
-        return time.toInstant().toEpochMilli();
+        return time;
       } else {
         time = time.plusMinutes(1);
       }
     }
-    return NEVER;
+    return null;
   }
 
-  private long nextAtHours(ZonedDateTime start, long after) {
+  private @Nullable ZonedDateTime nextAtHours(ZonedDateTime start) {
     LocalDate day = start.toLocalDate();
     int minute = start.getHour() * 60 + start.getMinute() + 1;
-    for (int days = 0; days < SEARCHED_DAYS; ) {
+    for (int days = 0; days < SEARCHED_DAYS; days++) {
       int found = isDay(day) ? minuteFrom(minute) : -1;
-      if (found < 0) {
-        day = day.plusDays(1);
-        minute = 0;
-        days++;
-      } else {
-        long at = instant(day.atTime(found / 60, found % 60));
-        if (at > after) {
-          return at;
-        }
-        minute = found + 1;
+      if (found >= 0) {
+        return day.atTime(found / 60, found % 60).atZone(start.getZone());
       }
+      day = day.plusDays(1);
+      minute = 0;
     }
-    return NEVER;
-  }
-
-  /**
-   * Converts a local time to epoch time. An ambiguous time gives its first occurrence, and a
-   * skipped one the moment of the transition.
-   */
-  private long instant(LocalDateTime time) {
-    ZoneOffsetTransition change = zone.getRules().getTransition(time);
-    Instant at =
-        change != null && change.isGap()
-            ? change.getInstant()
-            : time.toInstant(zone.getRules().getValidOffsets(time).get(0));
-    return at.toEpochMilli();
+    return null;
   }
 
   private boolean isDay(LocalDate date) {
@@ -158,56 +169,45 @@ final class CrontabFields implements CronFields {
 
   // ---- fields
 
-  /** Parses a field into a bit set; {@link #NONE} if it is invalid. */
-  private static long bits(String field, int min, int max, String names) {
+  /** Parses a field into a bit set. */
+  private long bits(String text, Field field) {
     long bits = 0;
-    for (String part : field.split(",", -1)) {
-      long more = part(part, min, max, names);
-      if (more == NONE) {
-        return NONE;
-      }
-      bits |= more;
+    for (String part : text.split(",", -1)) {
+      bits |= part(part, field);
     }
     return bits;
   }
 
-  private static long part(String part, int min, int max, String names) {
+  private long part(String part, Field field) {
     int slash = part.indexOf('/');
     String range = slash < 0 ? part : part.substring(0, slash);
-    int step = slash < 0 ? 1 : number(part.substring(slash + 1), 1, max, "");
+    int step = slash < 0 ? 1 : field.number(part.substring(slash + 1), 1, field.cycle);
     int dash = range.indexOf('-');
     int from;
     int to;
     if (range.equals("*")) {
-      from = min;
-      to = names.equals(DAYS) ? max - 1 : max;
+      from = field.min;
+      to = field.min + field.cycle - 1;
     } else if (dash < 0) {
-      from = number(range, min, max, names);
-      to = slash < 0 ? from : max;
+      from = field.value(range);
+      to = slash < 0 ? from : field.max;
     } else {
-      from = number(range.substring(0, dash), min, max, names);
-      to = number(range.substring(dash + 1), min, max, names);
+      String end = range.substring(dash + 1);
+      from = field.value(range.substring(0, dash));
+      to = field.value(end);
+      if (to < from && end.equalsIgnoreCase("SUN")) {
+        to = SUNDAY;
+        hasExtendedSyntax = true;
+      }
     }
-    if (from < 0 || to < from || step < 1) {
-      return NONE;
+    if (to < from) {
+      throw field.invalid();
     }
+    hasExtendedSyntax |= step > field.max;
     long bits = 0;
     for (int n = from; n <= to; n += step) {
       bits |= 1L << n;
     }
     return bits;
-  }
-
-  /** Parses a number within bounds, or a name; -1 if it is invalid. */
-  private static int number(String text, int min, int max, String names) {
-    if (text.length() == 3 && !names.isEmpty() && Character.isLetter(text.charAt(0))) {
-      int at = names.indexOf(text.toUpperCase(Locale.ROOT));
-      return at < 0 || at % 3 != 0 ? -1 : at / 3 + min;
-    }
-    if (text.isEmpty() || text.length() > 2 || !text.chars().allMatch(c -> c >= '0' && c <= '9')) {
-      return -1;
-    }
-    int n = Integer.parseInt(text);
-    return n < min || n > max ? -1 : n;
   }
 }

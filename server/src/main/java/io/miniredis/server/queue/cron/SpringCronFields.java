@@ -1,9 +1,7 @@
 package io.miniredis.server.queue.cron;
 
 import java.time.DayOfWeek;
-import java.time.Instant;
 import java.time.LocalTime;
-import java.time.ZoneId;
 import java.time.ZonedDateTime;
 import java.time.temporal.TemporalAdjuster;
 import java.time.temporal.TemporalAdjusters;
@@ -12,6 +10,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -70,30 +69,49 @@ final class SpringCronFields implements CronFields {
     }
   }
 
-  private final ZoneId zone;
   private final long hours;
   private final List<Field> fields;
 
-  private SpringCronFields(ZoneId zone, String[] words) {
-    this.zone = zone;
-    hours = bits(words[2], Range.HOURS);
+  /**
+   * Parses the fields.
+   *
+   * @throws InvalidCronException if one is invalid
+   */
+  SpringCronFields(String[] words) {
+    long seconds = parse("second", "0 to 59", () -> bits(words[0], Range.SIXTY));
+    long minutes = parse("minute", "0 to 59", () -> bits(words[1], Range.SIXTY));
+    hours = parse("hour", "0 to 23", () -> bits(words[2], Range.HOURS));
+    Field ofMonth =
+        parse(
+            "day-of-month",
+            "1 to 31 or forms such as ?, L, L-3, 15W and LW",
+            () -> days(words[3], SpringCronFields::dayOfMonth));
+    long months =
+        parse(
+            "month",
+            "1 to 12 or three-letter names",
+            () -> bits(withNumbers(words[4], MONTHS), Range.YEAR));
+    Field ofWeek =
+        parse(
+            "day-of-week",
+            "0 to 7, three-letter names or forms such as ?, FRIL and FRI#2",
+            () -> days(withNumbers(words[5], DAYS), SpringCronFields::dayOfWeek));
     fields =
         List.of(
-            days(withNumbers(words[5], DAYS), SpringCronFields::dayOfWeek),
-            values(CronUnit.MONTH, bits(withNumbers(words[4], MONTHS), Range.YEAR)),
-            days(words[3], SpringCronFields::dayOfMonth),
+            ofWeek,
+            values(CronUnit.MONTH, months),
+            ofMonth,
             values(CronUnit.HOUR, hours),
-            values(CronUnit.MINUTE, bits(words[1], Range.SIXTY)),
-            values(CronUnit.SECOND, bits(words[0], Range.SIXTY)),
+            values(CronUnit.MINUTE, minutes),
+            values(CronUnit.SECOND, seconds),
             values(CronUnit.NANO, 1));
   }
 
-  /** Parses the fields; null if one is invalid. */
-  static @Nullable SpringCronFields parse(ZoneId zone, String[] fields) {
+  private static <T> T parse(String field, String allowed, Supplier<T> parser) {
     try {
-      return new SpringCronFields(zone, fields);
+      return parser.get();
     } catch (IllegalArgumentException e) {
-      return null;
+      throw InvalidCronException.field(field, allowed);
     }
   }
 
@@ -103,13 +121,12 @@ final class SpringCronFields implements CronFields {
   }
 
   @Override
-  public long next(long after) {
-    ZonedDateTime start = Instant.ofEpochMilli(after).atZone(zone);
-    ZonedDateTime end = start.plusDays(MAX_SEARCHED_DAYS);
-    for (ZonedDateTime from = start.plusNanos(1); from.isBefore(end); ) {
+  public @Nullable ZonedDateTime next(ZonedDateTime after) {
+    ZonedDateTime end = after.plusDays(MAX_SEARCHED_DAYS);
+    for (ZonedDateTime from = after.plusNanos(1); from.isBefore(end); ) {
       Search search = search(from);
-      if (search.matches && search.time.isAfter(start)) {
-        return search.time.toInstant().toEpochMilli();
+      if (search.matches && search.time.isAfter(after)) {
+        return search.time;
       }
       if (search.time.isAfter(end)) {
         break; // a later start would only repeat this search
@@ -118,9 +135,9 @@ final class SpringCronFields implements CronFields {
       from =
           search.matches && search.time.isAfter(from.minusHours(2))
               ? from.plusMinutes(1)
-              : from.toLocalDate().plusDays(1).atStartOfDay(zone);
+              : from.toLocalDate().plusDays(1).atStartOfDay(after.getZone());
     }
-    return NEVER;
+    return null;
   }
 
   /** Where a search has ended, and whether all fields allow that time. */

@@ -846,6 +846,7 @@ public final class QueueOperations {
       boolean runsMissed = in.number(0, 1) == 1;
       String group = in.word().toString();
       RepeatSchedule schedule = new RepeatSchedule(every, cron, runsMissed, group, in.number());
+      schedule.requireFeatures(in.call());
       long at = in.time();
       apply(in.call(), in.queue(), name, payload, schedule, at, pending(in), now(in.call()));
     }

@@ -1383,9 +1383,10 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
 
   @Override
   public int featureVersion() {
-    return options.groupSize() > 0 || history.hasGroups() || !jobs.guarded.isEmpty()
-        ? FeatureVersion.JOB_GROUP_LIMITS
-        : FeatureVersion.FIRST;
+    boolean hasLimits = options.groupSize() > 0 || history.hasGroups() || !jobs.guarded.isEmpty();
+    return Math.max(
+        hasLimits ? FeatureVersion.JOB_GROUP_LIMITS : FeatureVersion.FIRST,
+        repeats().featureVersion());
   }
 
   @Override

@@ -1,5 +1,7 @@
 package io.miniredis.server.queue.value;
 
+import io.miniredis.server.engine.Call;
+import io.miniredis.server.engine.spec.FeatureVersion;
 import io.miniredis.server.queue.cron.CronExpression;
 import io.miniredis.server.value.bytes.Slice;
 import java.nio.charset.StandardCharsets;
@@ -17,6 +19,20 @@ public record RepeatSchedule(
     long every, String cron, boolean runsMissed, String group, long priority) {
   public RepeatSchedule withRunsMissed(boolean runs) {
     return new RepeatSchedule(every, cron, runs, group, priority);
+  }
+
+  /** The {@link FeatureVersion} that a server needs to read this schedule. */
+  int featureVersion() {
+    CronExpression expression = every == 0 ? CronExpression.parse(cron) : null;
+    return expression != null && expression.hasExtendedSyntax()
+        ? FeatureVersion.EXTENDED_CRON
+        : FeatureVersion.FIRST;
+  }
+
+  /** Refuses this schedule if not all members of the group can read it. */
+  public void requireFeatures(Call call) {
+    call.requireFeatures(
+        featureVersion(), "A step of 60 or 24, or a range up to SUN, in five cron fields");
   }
 
   public Slice groupName() {

@@ -1,5 +1,6 @@
 package io.miniredis.server.queue.value;
 
+import io.miniredis.server.engine.spec.FeatureVersion;
 import io.miniredis.server.value.bytes.Hashing;
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.table.RecordTable;
@@ -49,6 +50,13 @@ public final class RepeatingJobRegistry {
     if (table != null) {
       table.forEach(o -> visitor.accept((RepeatingJob) o));
     }
+  }
+
+  /** The {@link FeatureVersion} that a server needs to read all schedules. */
+  int featureVersion() {
+    int[] version = {FeatureVersion.FIRST};
+    forEach(repeat -> version[0] = Math.max(version[0], repeat.schedule().featureVersion()));
+    return version[0];
   }
 
   /** Adds a repeating job, replacing one of the same name. Must be followed by {@link #next}. */

@@ -268,6 +268,38 @@ class QueueRepeatTest extends QueueTestBase {
     assertThat(send("Q.LEN q")).isEqualTo(":1");
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "*/90 * * * *,     'minute field: it takes 0 to 59, with steps of 1 to 60, and ranges must ascend'",
+    "0 24 * * *,       hour field",
+    "0 0 0 * *,        day-of-month field",
+    "0 0 * AUGUST *,   month field",
+    "0 9 * * FRI-MON,  day-of-week field",
+    "60 * * * * *,     'second field: it takes 0 to 59, and ranges must ascend'",
+    "0 x * * * *,      minute field",
+    "0 0 22-2 * * *,   hour field",
+    "0 0 0 32W * *,    day-of-month field",
+    "0 0 0 * 13 *,     month field",
+    "0 0 0 * * 1#0,    day-of-week field",
+  })
+  void theErrorForAnInvalidFieldNamesIt(String expression, String problem) {
+    assertThat(client.send("Q.REPEAT", "q", "n", "CRON", expression, "p"))
+        .startsWith("-ERR CRON of n has an invalid " + problem);
+    assertThat(send("EXISTS q")).isEqualTo(":0");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "*/60 * * * *,    2023-11-14T23:00:00Z",
+    "0 */24 * * *,    2023-11-15T00:00:00Z",
+    "0 9 * * SAT-SUN, 2023-11-18T09:00:00Z",
+  })
+  void fiveFieldsTakeAWholeCycleAsAStepAndSundayAsAnEnd(String expression, String time) {
+    assertThat(client.send("Q.REPEAT", "q", "n", "CRON", expression, "p")).isEqualTo("+OK");
+    reload();
+    assertThat(send("Q.REPEATS q")).contains(expression, next(time));
+  }
+
   private void passUntil(String time) {
     pass(Instant.parse(time).toEpochMilli() - server.clock().millis());
   }

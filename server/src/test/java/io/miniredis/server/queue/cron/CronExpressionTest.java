@@ -7,8 +7,13 @@ import com.sun.management.ThreadMXBean;
 import java.lang.management.ManagementFactory;
 import java.time.Instant;
 import java.time.LocalDateTime;
+import java.time.OffsetDateTime;
+import java.time.ZoneId;
 import java.time.ZoneOffset;
+import java.time.zone.ZoneOffsetTransition;
+import java.util.List;
 import java.util.Random;
+import java.util.TreeSet;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -40,6 +45,12 @@ class CronExpressionTest {
     "0 0 13 * FRI,            2026-01-01T00:00:00Z,     2026-01-02T00:00:00Z",
     "0 0 13 * FRI,            2026-02-10T00:00:00Z,     2026-02-13T00:00:00Z",
     "0 0 */10 * MON,          2026-01-01T00:00:00Z,     2026-05-11T00:00:00Z",
+    "*/60 * * * *,            2026-01-01T00:00:00Z,     2026-01-01T01:00:00Z",
+    "0 */24 * * *,            2026-01-01T00:00:00Z,     2026-01-02T00:00:00Z",
+    "0 9 * * SAT-SUN,         2026-01-03T09:00:00Z,     2026-01-04T09:00:00Z",
+    "0 9 * * sat-sun,         2026-01-04T09:00:00Z,     2026-01-10T09:00:00Z",
+    "0 9 * * SUN-SUN,         2026-01-04T09:00:00Z,     2026-01-11T09:00:00Z",
+    "0 9 * * SUN-MON,         2026-01-04T09:00:00Z,     2026-01-05T09:00:00Z",
     "@hourly,                 2026-01-01T00:00:00Z,     2026-01-01T01:00:00Z",
     "@daily,                  2026-01-01T00:00:00Z,     2026-01-02T00:00:00Z",
     "@midnight,               2026-01-01T00:00:00Z,     2026-01-02T00:00:00Z",
@@ -71,6 +82,64 @@ class CronExpressionTest {
   })
   void timesOfAZoneFollowItsClocks(String zone, String expression, String after, String next) {
     assertThat(next(CronExpression.in(zone, expression), after)).isEqualTo(next);
+  }
+
+  /** The runs from a time on, with five fields and with six. */
+  @ParameterizedTest
+  @CsvSource({
+    "Europe/Berlin,       30 2 * * *,     2027-03-27T12:00Z, 03-28T01:00 03-29T00:30",
+    "Europe/Berlin,       30 2 * * *,     2027-10-30T12:00Z, 10-31T00:30 11-01T01:30",
+    "Europe/Berlin,       30 2 * * *,     2027-10-31T01:10Z, 11-01T01:30",
+    "Europe/Berlin,       0 3 * * *,      2027-10-31T01:10Z, 10-31T02:00 11-01T02:00",
+    "Europe/Berlin,       '0,30 2,3 * * *', 2027-03-27T12:00Z, 03-28T01:00 03-28T01:30 03-29T00:00",
+    "Europe/Berlin,       30 * * * *,     2027-10-31T00:00Z, 10-31T00:30 10-31T01:30 10-31T02:30",
+    "Europe/Berlin,       30 * * * *,     2027-03-28T00:00Z, 03-28T00:30 03-28T01:30 03-28T02:30",
+    "America/New_York,    30 2 * * *,     2019-03-09T12:00Z, 03-10T07:00 03-11T06:30",
+    "America/New_York,    30 1 * * *,     2019-11-02T12:00Z, 11-03T05:30 11-04T06:30",
+    "America/Havana,      0 0 * * *,      2027-03-13T12:00Z, 03-14T05:00 03-15T04:00",
+    "America/Havana,      0 0 * * *,      2027-11-06T12:00Z, 11-07T04:00 11-08T05:00",
+    "Australia/Lord_Howe, 15 2 * * *,     2027-10-02T00:00Z, 10-02T15:30 10-03T15:15",
+    "Australia/Lord_Howe, 45 1 * * *,     2027-04-03T00:00Z, 04-03T14:45 04-04T15:15",
+  })
+  void bothDialectsRunOnceWhenTheClocksChange(
+      String zone, String fields, OffsetDateTime from, String runs) {
+    for (String expression : List.of(fields, "0 " + fields)) {
+      String time = from.toInstant().toString();
+      for (String run : runs.split(" ")) {
+        time = next(CronExpression.in(zone, expression), time);
+        assertThat(time).as(expression).isEqualTo(from.getYear() + "-" + run + ":00Z");
+      }
+    }
+  }
+
+  @Test
+  void aDailyTimeComesOnceOnEachDayInEveryZone() {
+    Random random = new Random(Long.getLong("seed", 1));
+    for (String id : new TreeSet<>(ZoneId.getAvailableZoneIds())) {
+      ZoneId zone = ZoneId.of(id);
+      Instant time = Instant.parse("2027-01-01T00:00:00Z");
+      for (int i = 0; i < 2; i++) {
+        ZoneOffsetTransition change = zone.getRules().nextTransition(time);
+        if (change == null) {
+          break;
+        }
+        time = change.getInstant();
+        LocalDateTime local =
+            (change.isGap() ? change.getDateTimeBefore() : change.getDateTimeAfter())
+                .plusMinutes(random.nextLong(change.getDuration().abs().toMinutes()));
+        String fields = local.getMinute() + " " + local.getHour() + " * * *";
+        for (String expression : List.of(fields, "0 " + fields)) {
+          String cron = CronExpression.in(id, expression);
+          String run = next(cron, local.minusDays(1).atZone(zone).toInstant().toString());
+          assertThat(Instant.parse(run))
+              .as(cron)
+              .isEqualTo(change.isGap() ? time : local.toInstant(change.getOffsetBefore()));
+          assertThat(Instant.parse(next(cron, run)))
+              .as(cron)
+              .isEqualTo(local.plusDays(1).atZone(zone).toInstant());
+        }
+      }
+    }
   }
 
   @ParameterizedTest
@@ -109,7 +178,10 @@ class CronExpressionTest {
         "* * * 13 *",
         "* * * * 8",
         "*/0 * * * *",
-        "*/60 * * * *",
+        "*/61 * * * *",
+        "0 */25 * * *",
+        "0 9 * * SAT-MON",
+        "0 9 * DEC-SUN *",
         "* * * * MONDAY",
         "* * * AUGUST *",
         "* * * UNM *",
