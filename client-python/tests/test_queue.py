@@ -407,6 +407,16 @@ async def test_puts_are_debounced(server, mini_redis):
     assert (await queue.get_nowait(), await queue.qsize()) == (2, 0)
 
 
+async def test_a_schedule_runs_missed_times_unless_it_opts_out(server: Any) -> None:
+    queue = server.queue()
+    listed = []
+    for options in {}, {"missed": "skip"}, {}, {"missed": "skip"}, {"missed": None}:
+        await queue.repeat("tick", 1, every=3600, **options)
+        listed += await queue.repeats()
+    assert [each["missed"] for each in listed] == ["run", "skip", "run", "skip", "run"]
+    assert len({each["next"] for each in listed}) == 1
+
+
 async def test_schedules(server, mini_redis):
     mini_redis.clock.freeze()
     queue = server.queue()

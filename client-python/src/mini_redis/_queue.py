@@ -342,8 +342,13 @@ class Queue(Generic[T]):
             raise
 
     async def repeat(self, name: str, item: T, **options: Unpack[RepeatOptions]) -> None:
-        """Creates or replaces a schedule that puts this job, by `every` or by `cron`."""
-        words = option_words(options, RepeatOptions)
+        """Creates or replaces a schedule that puts this job, by `every` or by `cron`.
+
+        One job is put for the times that were missed while the server was down. With
+        `missed="skip"`, it is put only if the latest time is at most ten minutes ago.
+        """
+        # Without MISSED, an existing schedule would keep its rule.
+        words = option_words({**options, "missed": options.get("missed") or "run"}, RepeatOptions)
         await self._call("Q.REPEAT", self.name, name, *words, self.codec.encode(item))
 
     async def repeats(self) -> list[dict[str, Any]]:

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Options of a periodic job. It is immutable: each {@code with} method returns a changed copy. */
 public final class RepeatOptions {
-  private static final RepeatOptions DEFAULT = new RepeatOptions(ZoneOffset.UTC, false, null, 0);
+  private static final RepeatOptions DEFAULT = new RepeatOptions(ZoneOffset.UTC, true, null, 0);
 
   private final ZoneId zone;
   private final boolean runMissed;
@@ -21,7 +21,7 @@ public final class RepeatOptions {
     this.priority = priority;
   }
 
-  /** UTC, and missed times are skipped. */
+  /** UTC, and one job is put for the times that were missed. */
   public static RepeatOptions defaults() {
     return DEFAULT;
   }
@@ -31,7 +31,10 @@ public final class RepeatOptions {
     return new RepeatOptions(zone, runMissed, group, priority);
   }
 
-  /** Sets whether one job is put for the times that were missed while the server was down. */
+  /**
+   * Sets whether one job is put for the times that were missed while the server was down, which is
+   * the default. If not, that job is put only if the latest time is at most ten minutes ago.
+   */
   public RepeatOptions withRunMissed(boolean runMissed) {
     return new RepeatOptions(zone, runMissed, group, priority);
   }

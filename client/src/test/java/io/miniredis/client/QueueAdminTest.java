@@ -301,9 +301,24 @@ class QueueAdminTest {
   }
 
   @Test
-  void cronFollowsATimeZoneAndRunsMissedTimesOnRequest() {
+  void aScheduleRunsMissedTimesUnlessItOptsOutWhateverRuleItHad() {
+    Duration hour = Duration.ofHours(1);
+    admin.repeat("tick", hour, "tock");
+    RepeatInfo<String> first = admin.repeats().getFirst();
+    assertThat(first.options().runMissed()).isTrue();
+    server.clock.advance(Duration.ofMinutes(20));
+
+    admin.repeat("tick", hour, "tock", RepeatOptions.defaults().withRunMissed(false));
+    assertThat(admin.repeats().getFirst().options().runMissed()).isFalse();
+    admin.repeat("tick", hour, "tock");
+    assertThat(admin.repeats().getFirst().options().runMissed()).isTrue();
+    assertThat(admin.repeats().getFirst().next()).isEqualTo(first.next());
+  }
+
+  @Test
+  void cronFollowsATimeZoneAndSkipsMissedTimesOnRequest() {
     RepeatOptions berlin =
-        RepeatOptions.defaults().withZone(ZoneId.of("Europe/Berlin")).withRunMissed(true);
+        RepeatOptions.defaults().withZone(ZoneId.of("Europe/Berlin")).withRunMissed(false);
     admin.repeatByCron("nightly", "0 4 * * *", "all", berlin);
     RepeatInfo<String> repeat = admin.repeats().get(0);
     assertThat(repeat.options()).isEqualTo(berlin);

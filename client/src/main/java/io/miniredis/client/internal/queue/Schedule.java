@@ -49,9 +49,8 @@ record Schedule<T>(
     if (!options.zone().equals(ZoneOffset.UTC)) {
       arguments.add("ZONE").add(options.zone().getId());
     }
-    if (options.runMissed()) {
-      arguments.add("MISSED").add("RUN");
-    }
+    // Without MISSED, an existing schedule would keep its rule.
+    arguments.add("MISSED").add(options.runMissed() ? "RUN" : "SKIP");
     String group = options.group();
     if (group != null) {
       arguments.add("GROUP").add(Utf8.bytes(group));

@@ -20,7 +20,8 @@ import java.lang.annotation.Target;
 public @interface RepeatingJob {
   /**
    * Six fields or a macro as for {@code @Scheduled}, or five fields as in crontab(5). The value
-   * {@code -} turns the schedule off.
+   * {@code -} turns the schedule off. Unlike with {@code @Scheduled}, a daily time runs once on the
+   * days when the clocks change.
    */
   String cron() default "";
 
@@ -39,8 +40,11 @@ public @interface RepeatingJob {
   /** The name of the schedule; by default that of the method. */
   String name() default "";
 
-  /** Whether one job is put for the times that were missed while the server was down. */
-  boolean runMissed() default false;
+  /**
+   * Whether one job is put for the times that were missed while the server was down. If not, that
+   * job is put only if the latest time is at most ten minutes ago.
+   */
+  boolean runMissed() default true;
 
   /** The job group of the jobs; none by default. */
   String group() default "";

@@ -813,7 +813,7 @@ class QueueListenerTest {
         Arguments.of(NoNumber.class, "concurrency must be a number, was many"),
         Arguments.of(NoRate.class, "rate must be jobs per time"),
         Arguments.of(NoOrder.class, "order must be one of [fifo, lifo, priority], was random"),
-        Arguments.of(WrongCron.class, "cron"),
+        Arguments.of(WrongCron.class, "has an invalid hour field"),
         Arguments.of(NoTime.class, "needs either cron or every"),
         Arguments.of(WrongPayload.class, "the payload does not fit"),
         Arguments.of(NoQueue.class, "the annotation is missing"),
@@ -882,6 +882,32 @@ class QueueListenerTest {
             assertThat(admin(context, "reports").repeats())
                 .extracting(each -> each.options().group() + each.options().priority())
                 .containsExactly("acme-1"));
+  }
+
+  static class LateReports {
+    @QueueListener("reports")
+    @RepeatingJob(name = "late", every = "1h")
+    @RepeatingJob(name = "punctual", every = "1h", runMissed = false)
+    void report() {}
+  }
+
+  @Test
+  void aScheduleRunsMissedTimesUnlessItOptsOutWhateverRuleItHad() {
+    server.execute(
+        "Q.REPEAT", "reports", "@application/late", "EVERY", "3600000", "MISSED", "SKIP", "");
+    server.execute(
+        "Q.REPEAT", "reports", "@application/punctual", "EVERY", "3600000", "MISSED", "RUN", "");
+    clock.advance(Duration.ofMinutes(20));
+
+    application
+        .withBean(LateReports.class)
+        .run(context ->
+            assertThat(admin(context, "reports").repeats())
+                .extracting(
+                    each -> each.name() + " " + each.options().runMissed() + " " + each.next())
+                .containsExactlyInAnyOrder(
+                    "@application/late true 2030-01-01T01:00:00Z",
+                    "@application/punctual false 2030-01-01T01:00:00Z"));
   }
 
   static class Bounces extends Calls {
