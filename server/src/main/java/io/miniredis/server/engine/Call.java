@@ -206,6 +206,11 @@ public final class Call extends Arguments {
     }
   }
 
+  /** Returns a key or a name for the log, unless {@code hide-user-data-from-log} is on. */
+  public String loggable(String userData) {
+    return parts.config().loggable(userData);
+  }
+
   // ---- subjects
 
   /** Lets the command block its client, and inspect other clients that are blocked on its keys. */

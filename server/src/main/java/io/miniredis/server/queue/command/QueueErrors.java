@@ -1,8 +1,8 @@
 package io.miniredis.server.queue.command;
 
 import io.miniredis.server.engine.spec.CommandError;
-import io.miniredis.server.queue.cron.InvalidCronException;
 import io.miniredis.server.engine.spec.StableErrors;
+import io.miniredis.server.queue.cron.InvalidCronException;
 import io.miniredis.server.value.bytes.Slice;
 
 /** The errors of queues. */

@@ -37,8 +37,8 @@ final class QueueRepeats {
   /**
    * Schedules a repeating job: at a fixed interval, for the first time after one interval, or at
    * the times of a {@link CronExpression}, in UTC or another time zone. The queue is created if
-   * absent. Replies OK. An existing name is replaced; if nothing about it is new, or only MISSED, its
-   * time stays as it is.
+   * absent. Replies OK. An existing name is replaced; if nothing about it is new, or only MISSED,
+   * its time stays as it is.
    *
    * <p>While the job of the last time is neither done nor dead, none is put; if it waits for a
    * retry, it runs at once instead. A full queue gets its job all the same.
@@ -50,9 +50,9 @@ final class QueueRepeats {
    * <p>NX restores a repeating job that the server may have lost, and undoes no change: the reply
    * is nil if the name exists, or if Q.UNREPEAT or Q.SHUTDOWN has removed it.
    *
-   * <p>Checked in this order: the right to put jobs (NOPERM), the name, the options in their order, the feature version,
-   * the key's type, that new names are UTF-8, that the queue is not shut down (QUEUESHUTDOWN), that
-   * it has priorities if one is given.
+   * <p>Checked in this order: the right to put jobs (NOPERM), the name, the options in their order,
+   * the feature version, the key's type, that new names are UTF-8, that the queue is not shut down
+   * (QUEUESHUTDOWN), that it has priorities if one is given.
    */
   static void repeat(Call call) {
     call.permissions().require(Right.PUT_JOBS, call.arg(1));

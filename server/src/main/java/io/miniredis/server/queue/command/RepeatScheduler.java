@@ -60,8 +60,8 @@ final class RepeatScheduler {
       LOG.warn(
           "The repeating job '{}' of queue '{}' is more than {} minutes late, and MISSED SKIP skips"
               + " its run. Q.TRIGGER runs it now",
-          printable(repeat.name(new Slice())),
-          printable(call.arg(1)),
+          loggable(call, repeat.name(new Slice())),
+          loggable(call, call.arg(1)),
           LATE / 60_000);
     }
     if (pending != null && retries) {
@@ -104,8 +104,8 @@ final class RepeatScheduler {
     return times;
   }
 
-  private static String printable(Slice name) {
-    return OperationReader.shortened(name).replaceAll("\\p{Cntrl}", "?");
+  private static String loggable(Call call, Slice name) {
+    return call.loggable(OperationReader.shortened(name).replaceAll("\\p{Cntrl}", "?"));
   }
 
   private static boolean hasRoom(Call call, RepeatingJob repeat) {

@@ -12,8 +12,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A field is a list of {@code *}, numbers, three-letter names (months and days) and ranges of
  * these, each with an optional step: {@code MON-FRI}, {@code 0-30/10}, {@code 5/15} (from 5 on).
- * Days of the week are 0 to 7, where 0 and 7 are Sunday, so a range may start or end with {@code SUN}. A step may be as long as its field, such as 60 minutes. A longer one is refused, since it would not be the interval between the runs. If neither day field begins with {@code
- * *}, a day needs to match only one of them.
+ * Days of the week are 0 to 7, where 0 and 7 are Sunday, so a range may start or end with {@code
+ * SUN}. A step may be as long as its field, such as 60 minutes. A longer one is refused, since it
+ * would not be the interval between the runs. If neither day field begins with {@code *}, a day
+ * needs to match only one of them.
  */
 final class CrontabFields implements CronFields {
   static final int COUNT = 5;
@@ -45,7 +47,9 @@ final class CrontabFields implements CronFields {
     }
 
     int number(String text, int least, int most) {
-      if (text.isEmpty() || text.length() > 2 || !text.chars().allMatch(c -> c >= '0' && c <= '9')) {
+      if (text.isEmpty()
+          || text.length() > 2
+          || !text.chars().allMatch(c -> c >= '0' && c <= '9')) {
         throw invalid();
       }
       int n = Integer.parseInt(text);

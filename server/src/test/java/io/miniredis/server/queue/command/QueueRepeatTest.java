@@ -183,7 +183,8 @@ class QueueRepeatTest extends QueueTestBase {
     client.send("Q.REPEAT", "q", "n", "CRON", "@monthly", "p");
     passUntil("2023-12-01T00:15:00Z");
     assertThat(send("Q.LEN q")).isEqualTo(":1");
-    assertThat(send("Q.REPEATS q")).contains(next("2024-01-01T00:00:00Z") + " pending 1 skipped :0");
+    assertThat(send("Q.REPEATS q"))
+        .contains(next("2024-01-01T00:00:00Z") + " pending 1 skipped :0");
   }
 
   @Test
@@ -197,6 +198,13 @@ class QueueRepeatTest extends QueueTestBase {
         .singleElement()
         .asString()
         .contains("The repeating job 'n' of queue 'q' is more than 10 minutes late");
+
+    send("CONFIG SET hide-user-data-from-log yes");
+    passUntil("2024-01-01T00:15:00Z");
+    assertThat(TestLogs.takeWarnings())
+        .singleElement()
+        .asString()
+        .contains("'*redacted*' of queue '*redacted*'");
   }
 
   /** Each schedule has three times in the downtime, the last at 01:00 or 01:13:20. */
