@@ -5,6 +5,7 @@ import io.miniredis.server.engine.CommandDefinition;
 import io.miniredis.server.engine.Engine;
 import io.miniredis.server.engine.Extension;
 import io.miniredis.server.engine.memory.MemoryBudget;
+import io.miniredis.server.engine.memory.MemoryPurpose;
 import io.miniredis.server.engine.spec.CommandGroup;
 import io.miniredis.server.engine.spec.CommandSpec;
 import java.util.List;
@@ -27,7 +28,7 @@ public final class HeapFiller implements Extension {
   }
 
   private static void fill(MemoryBudget memory, Call call) {
-    memory.takeAnyway(memory.room() - call.longArg(1));
+    memory.open(MemoryPurpose.WORKING).grow(memory.room(MemoryPurpose.WORKING) - call.longArg(1));
     call.reply().simple("OK");
   }
 

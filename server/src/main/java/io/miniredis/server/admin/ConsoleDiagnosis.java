@@ -14,6 +14,7 @@ import io.miniredis.server.engine.keyspace.LoadingState;
 import io.miniredis.server.engine.keyspace.ReplicationRole;
 import io.miniredis.server.engine.keyspace.WriteRefusal;
 import io.miniredis.server.engine.memory.MemoryBudget;
+import io.miniredis.server.engine.memory.MemoryPurpose;
 import io.miniredis.server.persistence.BackupScheduler;
 import io.miniredis.server.persistence.PersistenceInfo;
 import io.miniredis.server.queue.QueueExtension;
@@ -108,12 +109,12 @@ final class ConsoleDiagnosis {
   private void checkMemory() {
     MemoryBudget memory = engine.memory();
     boolean byMaxmemory = memory.isLimitedByMaxmemory();
-    long limit = byMaxmemory ? memory.maxmemory() : memory.currentHeapLimit();
+    long limit = memory.currentLimit();
     String advice =
         "Delete keys or jobs, raise "
             + (byMaxmemory ? "maxmemory" : memory.setting())
             + ", or choose a maxmemory-policy that evicts keys. Queues are never evicted.";
-    long excess = memory.excess();
+    long excess = -memory.room(MemoryPurpose.DATA);
     boolean isFull = excess > -REQUEST_BYTES;
     if ((!isFull && limit + excess <= limit / 100 * ALMOST_FULL_PERCENT) || canEvict()) {
       return;

@@ -1,8 +1,9 @@
 package io.miniredis.server.admin;
 
 import io.miniredis.server.console.ConsoleMemory;
-import io.miniredis.server.engine.memory.HeapLease;
 import io.miniredis.server.engine.memory.MemoryBudget;
+import io.miniredis.server.engine.memory.MemoryPurpose;
+import io.miniredis.server.engine.memory.MemoryReservation;
 import io.miniredis.server.value.HeapSize;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -12,19 +13,19 @@ final class ConsoleLease implements ConsoleMemory {
   private static final long GUARANTEED_BYTES = 512 << 10;
 
   private final MemoryBudget budget;
-  private final HeapLease lease;
+  private final MemoryReservation lease;
   private final AtomicLong total = new AtomicLong();
 
   ConsoleLease(MemoryBudget budget) {
     this.budget = budget;
-    this.lease = new HeapLease(budget);
+    this.lease = budget.open(MemoryPurpose.DEFERRABLE);
   }
 
   @Override
   public boolean tryReserve(long bytes) {
     if (total.addAndGet(bytes) <= GUARANTEED_BYTES) {
-      lease.add(bytes);
-    } else if (!lease.tryReserveSpare(bytes)) {
+      lease.grow(bytes);
+    } else if (!lease.tryGrow(bytes)) {
       total.addAndGet(-bytes);
       return false;
     }
@@ -34,7 +35,7 @@ final class ConsoleLease implements ConsoleMemory {
   @Override
   public void release(long bytes) {
     total.addAndGet(-bytes);
-    lease.add(-bytes);
+    lease.grow(-bytes);
   }
 
   @Override

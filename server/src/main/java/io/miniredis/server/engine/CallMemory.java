@@ -3,10 +3,10 @@ package io.miniredis.server.engine;
 import io.miniredis.protocol.ReplyWriter;
 import io.miniredis.server.engine.blocking.BlockedClient;
 import io.miniredis.server.engine.keyspace.CachedSettings;
-import io.miniredis.server.engine.memory.Headroom;
+import io.miniredis.server.engine.memory.CommandAdmission;
 import io.miniredis.server.engine.memory.MemoryLimiter;
 import io.miniredis.server.engine.memory.MemoryNeed;
-import io.miniredis.server.engine.memory.MemoryUse;
+import io.miniredis.server.engine.memory.MemoryPurpose;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.CommandGroup;
 import io.miniredis.server.value.HeapMeter;
@@ -133,8 +133,10 @@ public final class CallMemory {
     return !keys.isReplayed() || (limiter.admission().limitsReplay() && keys.spec.grows);
   }
 
-  private MemoryUse use() {
-    return keys.isReplayed() ? MemoryUse.REPLICATED : MemoryUse.of(keys.spec, keys.mode.isNested());
+  private MemoryPurpose use() {
+    return keys.isReplayed()
+        ? MemoryPurpose.REPLICATED
+        : CommandAdmission.purposeOf(keys.spec, keys.mode.isNested());
   }
 
   /**
@@ -146,7 +148,7 @@ public final class CallMemory {
   public void admitGrowth(long bytes) {
     if (!keys.isReplayed()) {
       limiter.admission().admitGrowth();
-      limiter.admission().reserve(MemoryUse.GROWTH, bytes, 0, 0);
+      limiter.admission().reserve(MemoryPurpose.GROWTH, bytes, 0, 0);
     }
   }
 
@@ -232,11 +234,11 @@ public final class CallMemory {
 
   /** Frees heap for a copy, at worst by aborting a snapshot; false if it cannot fit. */
   public boolean makeRoom(long bytes) {
-    return limiter.budget().hasRoom(bytes);
+    return limiter.budget().makeRoom(bytes);
   }
 
   /** The bytes that are left for a use; negative if there are none. Nothing is reserved. */
-  public long room(Headroom use) {
+  public long room(MemoryPurpose use) {
     return limiter.credit().room(use);
   }
 

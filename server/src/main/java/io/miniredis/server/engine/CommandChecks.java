@@ -19,6 +19,7 @@ import io.miniredis.server.engine.memory.DiskQuota;
 import io.miniredis.server.engine.memory.MemoryBudget;
 import io.miniredis.server.engine.memory.MemoryCredit;
 import io.miniredis.server.engine.memory.MemoryLimiter;
+import io.miniredis.server.engine.memory.MemoryPurpose;
 import io.miniredis.server.engine.memory.MemoryWaits;
 import io.miniredis.server.engine.spec.Arguments;
 import io.miniredis.server.engine.spec.CommandError;
@@ -147,9 +148,7 @@ public final class CommandChecks {
     }
     if (credit.isExhausted()
         && row.is(CommandFlag.DENYOOM, call, session.transactionIfAny())
-        && (queueing
-            || !row.command().mayUseReserve(call)
-            || budget.reserveLeft(/* countsBuffers= */ true) < 0)
+        && (queueing || !row.command().mayUseReserve(call) || budget.room(MemoryPurpose.STEP) < 0)
         && session.slowWork() == null) { // a resumed command was admitted when it began
       return budget.excessError();
     }

@@ -5,7 +5,7 @@ import io.miniredis.server.engine.memory.ClientEviction;
 import io.miniredis.server.engine.memory.DiskQuota;
 import io.miniredis.server.engine.memory.HeapLimits;
 import io.miniredis.server.engine.memory.MemoryBudget;
-import io.miniredis.server.engine.memory.MemoryShare;
+import io.miniredis.server.engine.memory.MemoryPurpose;
 import io.miniredis.server.engine.memory.SnapshotLimiter;
 import io.miniredis.server.engine.stats.MonitorClients;
 
@@ -25,14 +25,15 @@ final class MemoryParts {
             keyspace.shards,
             base.sessionRegistry,
             base.busy);
-    preAuthBudget = PreAuthBudget.of(budget.share(MemoryShare.UNAUTHENTICATED), base.ticker());
-    monitorClients = new MonitorClients(base.clock, base.conditions, budget::room);
+    preAuthBudget = PreAuthBudget.of(budget.share(MemoryPurpose.UNAUTHENTICATED), base.ticker());
+    monitorClients =
+        new MonitorClients(base.clock, base.conditions, () -> budget.room(MemoryPurpose.WORKING));
     budget.include(keyspace.clientSideCaching::heapBytes);
     budget.include(base.users::heapBytes);
     budget.includeSubscriptions(base.pubsub);
     budget.includeWorking(base.changeLog::heapBytes);
     budget.includeWorking(base.pubsub::undeliveredBytes);
-    keyspace.clientSideCaching.limitTo(budget::isBeyondGrowth);
+    keyspace.clientSideCaching.limitTo(() -> budget.room(MemoryPurpose.GROWTH) < 0);
     snapshotLimiter =
         new SnapshotLimiter(budget, base.ticker(), base.conditions, base.pausedCommands);
     budget.include(snapshotLimiter);

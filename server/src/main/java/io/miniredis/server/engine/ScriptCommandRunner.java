@@ -5,6 +5,8 @@ import io.miniredis.server.acl.Denial;
 import io.miniredis.server.engine.client.CommandListener;
 import io.miniredis.server.engine.client.Session;
 import io.miniredis.server.engine.memory.MemoryBudget;
+import io.miniredis.server.engine.memory.MemoryPurpose;
+import io.miniredis.server.engine.memory.MemoryReservation;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.CommandFlag;
 import io.miniredis.server.engine.spec.CommandSpec;
@@ -23,6 +25,7 @@ final class ScriptCommandRunner implements ScriptCommands {
   private final CommandChecks checks;
   private final CommandRunner runner;
   private final MemoryBudget budget;
+  private final MemoryReservation largeBuffer;
   private final ErrorStats errors;
   private final CommandListener commandListener;
   private final VersionGate version;
@@ -47,6 +50,7 @@ final class ScriptCommandRunner implements ScriptCommands {
     this.checks = checks;
     this.runner = runner;
     this.budget = parts.memory();
+    this.largeBuffer = budget.open(MemoryPurpose.WORKING);
     this.errors = parts.errors();
     this.commandListener = parts.commandListener();
     this.version = parts.version();
@@ -78,7 +82,7 @@ final class ScriptCommandRunner implements ScriptCommands {
       return true;
     }
     replaceBuffer(0);
-    if (length > Integer.MAX_VALUE / 2 || !budget.hasRoom(length)) {
+    if (length > Integer.MAX_VALUE / 2 || !budget.makeRoom(length)) {
       return false;
     }
     replaceBuffer((int) length);
@@ -88,7 +92,7 @@ final class ScriptCommandRunner implements ScriptCommands {
   /** Replaces the argument buffer. A large one counts as working memory until the batch ends. */
   private void replaceBuffer(int capacity) {
     byte[] next = new byte[capacity > KEPT ? capacity : Math.min(KEPT, 2 * capacity + 256)];
-    budget.takeAnyway(heapBytes(next) - heapBytes(bytes));
+    largeBuffer.grow(heapBytes(next) - heapBytes(bytes));
     bytes = next;
   }
 

@@ -18,7 +18,7 @@ import io.miniredis.server.engine.keyspace.ServerConditions;
 import io.miniredis.server.engine.keyspace.Shard;
 import io.miniredis.server.engine.keyspace.Shards;
 import io.miniredis.server.engine.memory.MemoryBudget;
-import io.miniredis.server.engine.memory.Watermark;
+import io.miniredis.server.engine.memory.MemoryPurpose;
 import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.value.bytes.Slice;
 import java.util.HashMap;
@@ -149,7 +149,7 @@ final class ValueTimerRunner {
    */
   private boolean mustWaitForLog() {
     return logStalls.isStalled()
-        || (changeLog.isOverloaded() && memory.roomAbove(Watermark.LOW) < 0);
+        || (changeLog.isOverloaded() && memory.room(MemoryPurpose.SPARE) < 0);
   }
 
   /** Runs a shard's due work from a timer instead of now, since the caller may hold locks. */

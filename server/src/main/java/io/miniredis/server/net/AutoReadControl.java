@@ -93,7 +93,7 @@ final class AutoReadControl {
    * {@code bytes} of buffered input.
    */
   void limitStalledInput(int bytes) {
-    if (stalled && !memory.mayBufferStalledInput(bytes)) {
+    if (stalled && (bytes > memory.heapLimit() / 32 || memory.isTight())) {
       stalled = false;
       update();
     }

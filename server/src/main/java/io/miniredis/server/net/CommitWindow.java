@@ -3,7 +3,7 @@ package io.miniredis.server.net;
 import io.miniredis.server.engine.Engine;
 import io.miniredis.server.engine.client.Session;
 import io.miniredis.server.engine.memory.MemoryBudget;
-import io.miniredis.server.engine.memory.Watermark;
+import io.miniredis.server.engine.memory.MemoryPurpose;
 
 /**
  * Decides whether a client may run further commands while its replies wait for a commit or an
@@ -43,6 +43,6 @@ final class CommitWindow {
         && memory.clients() < engine.clientEviction().limit() / CLIENT_LIMIT_PARTS
         && memory.unread()
             < Math.min(OutputLimit.COMMIT_WINDOWS.bytes, memory.limit() / DATA_LIMIT_PARTS)
-        && memory.roomAbove(Watermark.LOW) > 0;
+        && memory.room(MemoryPurpose.SPARE) > 0;
   }
 }

@@ -11,7 +11,7 @@ import io.miniredis.server.engine.keyspace.CachedSettings;
 import io.miniredis.server.engine.memory.InputBufferLimiter;
 import io.miniredis.server.engine.memory.InputQueue;
 import io.miniredis.server.engine.memory.MemoryBudget;
-import io.miniredis.server.engine.memory.Watermark;
+import io.miniredis.server.engine.memory.MemoryPurpose;
 import io.miniredis.server.engine.stats.ServerStats;
 import io.miniredis.server.value.HeapSize;
 import io.netty.buffer.ByteBuf;
@@ -182,7 +182,8 @@ final class ConnectionInput {
     }
     if (capacity == 0) {
       boolean tooManyArguments =
-          heapBytes() > 2L * b.capacity() + MemoryBudget.LARGE && memoryBudget.room() < 0;
+          heapBytes() > 2L * b.capacity() + MemoryBudget.LARGE
+              && memoryBudget.room(MemoryPurpose.WORKING) < 0;
       return tooManyArguments || (mayRun && isOneTooMany())
           ? InputBufferLimiter.Decision.REFUSED
           : InputBufferLimiter.Decision.GRANTED;
@@ -224,7 +225,7 @@ final class ConnectionInput {
   private boolean isOneTooMany() {
     return size() > ALWAYS_KEPT
         && ticket == null
-        && memoryBudget.overdraft(Watermark.EVICT_CLIENTS) > 0;
+        && memoryBudget.room(MemoryPurpose.CLIENT_BUFFERS) < 0;
   }
 
   /** The current command's entry in the {@link InputQueue}; null unless it is a large one. */

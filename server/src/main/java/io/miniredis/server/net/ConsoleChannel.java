@@ -1,6 +1,6 @@
 package io.miniredis.server.net;
 
-import io.miniredis.server.engine.memory.HeapLease;
+import io.miniredis.server.engine.memory.MemoryReservation;
 import io.miniredis.server.value.HeapSize;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -43,11 +43,11 @@ final class ConsoleChannel extends AbstractChannel {
   private final Queue<ByteBuf> requests = new ArrayDeque<>();
   private final BlockingQueue<byte[]> replies = new LinkedBlockingQueue<>();
   private final AtomicBoolean stalled = new AtomicBoolean();
-  private final HeapLease requestMemory;
+  private final MemoryReservation requestMemory;
   private volatile boolean open = true;
   private long unreadBytes;
 
-  ConsoleChannel(InetSocketAddress browser, HeapLease requestMemory) {
+  ConsoleChannel(InetSocketAddress browser, MemoryReservation requestMemory) {
     super(null);
     this.requestMemory = requestMemory;
     this.browser = browser;
@@ -74,7 +74,7 @@ final class ConsoleChannel extends AbstractChannel {
           return;
         }
         unreadBytes += bytes.length;
-        requestMemory.add(REQUEST_OVERHEAD + HeapSize.ofBytes(bytes.length));
+        requestMemory.grow(REQUEST_OVERHEAD + HeapSize.ofBytes(bytes.length));
         requests.add(Unpooled.wrappedBuffer(bytes));
         deliver();
       });
@@ -107,7 +107,7 @@ final class ConsoleChannel extends AbstractChannel {
       ByteBuf chunk = request.readRetainedSlice(Math.min(request.readableBytes(), CHUNK_BYTES));
       unreadBytes -= chunk.readableBytes();
       if (!request.isReadable()) {
-        requestMemory.add(-REQUEST_OVERHEAD - HeapSize.ofBytes(request.capacity()));
+        requestMemory.grow(-REQUEST_OVERHEAD - HeapSize.ofBytes(request.capacity()));
         requests.remove().release();
       }
       pipeline().fireChannelRead(chunk).fireChannelReadComplete();

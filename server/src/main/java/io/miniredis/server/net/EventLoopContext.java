@@ -5,7 +5,8 @@ import io.miniredis.protocol.CommandDecoder;
 import io.miniredis.server.engine.CommandDispatcher;
 import io.miniredis.server.engine.changelog.Durability;
 import io.miniredis.server.engine.keyspace.SpareArrays;
-import io.miniredis.server.engine.memory.MemoryShare;
+import io.miniredis.server.engine.memory.MemoryBudget;
+import io.miniredis.server.engine.memory.MemoryPurpose;
 import io.miniredis.server.value.HeapSize;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
@@ -288,8 +289,9 @@ final class EventLoopContext {
   }
 
   private boolean messagesExceedShare() {
+    MemoryBudget budget = dispatcher.state().memory().budget();
     return unflushedMessages * UNFLUSHED_MESSAGE_BYTES
-        > dispatcher.state().memory().budget().sharePerLoop(MemoryShare.UNFLUSHED_MESSAGES);
+        > budget.share(MemoryPurpose.UNFLUSHED_MESSAGES) / budget.loops();
   }
 
   /**

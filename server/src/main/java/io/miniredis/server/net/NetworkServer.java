@@ -7,7 +7,7 @@ import io.miniredis.server.config.type.Transport;
 import io.miniredis.server.engine.CronDriver;
 import io.miniredis.server.engine.Engine;
 import io.miniredis.server.engine.client.Session;
-import io.miniredis.server.engine.memory.HeapLease;
+import io.miniredis.server.engine.memory.MemoryPurpose;
 import io.miniredis.server.http.HttpListener;
 import io.miniredis.server.metrics.ProcessStats;
 import io.miniredis.server.net.preauth.PreAuthGuard;
@@ -417,7 +417,8 @@ public final class NetworkServer implements AutoCloseable {
    * @throws IOException if the event loops have ended
    */
   public ConsoleConnection connect(InetSocketAddress browser) throws IOException {
-    ConsoleChannel channel = new ConsoleChannel(browser, new HeapLease(engine.memory()));
+    ConsoleChannel channel =
+        new ConsoleChannel(browser, engine.memory().open(MemoryPurpose.WORKING));
     channel.pipeline().addLast(new AcceptedConsole());
     if (loops.first().isShuttingDown() || loops.next().register(channel).cause() != null) {
       throw new IOException("the server is closed");

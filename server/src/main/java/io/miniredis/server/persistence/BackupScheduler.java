@@ -9,6 +9,7 @@ import io.miniredis.protocol.Docs;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.config.type.FileErrors;
 import io.miniredis.server.engine.Engine;
+import io.miniredis.server.engine.memory.MemoryPurpose;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.persistence.backup.BackupDirectory;
 import io.miniredis.server.persistence.backup.BackupManifest;
@@ -372,7 +373,8 @@ public final class BackupScheduler {
     backup.verifyChecksums();
     backup.settings();
     SnapshotDecoding decoding =
-        new SnapshotDecoding(engine.memory()::hasRoomInBackground, ended::isDone);
+        new SnapshotDecoding(
+            bytes -> bytes <= engine.memory().room(MemoryPurpose.BACKGROUND), ended::isDone);
     if (!decoding.run(backup)) {
       LOG.warn(
           "The heap has no room to decode a large value of the new backup, so only the checksums"

@@ -4,7 +4,7 @@ import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.engine.changelog.Effects;
 import io.miniredis.server.engine.memory.MemoryBudget;
-import io.miniredis.server.engine.memory.MemoryShare;
+import io.miniredis.server.engine.memory.MemoryPurpose;
 import io.miniredis.server.engine.stats.ServerIdentity;
 import java.nio.ByteBuffer;
 import java.util.random.RandomGenerator;
@@ -163,7 +163,7 @@ final class Backlog {
   /** Drops the oldest chunks beyond the size. A full heap lowers the size. */
   void trim() {
     long size = config.number(Settings.REPL_BACKLOG_SIZE);
-    long surplus = memory.surplus(MemoryShare.REPLICATION_BACKLOG, heapBytes());
+    long surplus = memory.surplus(MemoryPurpose.REPLICATION_BACKLOG, heapBytes());
     if (surplus > 0) {
       size = Math.min(size, heapBytes() - surplus);
     }

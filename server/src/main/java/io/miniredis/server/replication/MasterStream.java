@@ -7,8 +7,9 @@ import io.miniredis.server.engine.CommandTable;
 import io.miniredis.server.engine.Extensions;
 import io.miniredis.server.engine.changelog.Effects;
 import io.miniredis.server.engine.host.CommandReplay;
-import io.miniredis.server.engine.memory.HeapLease;
 import io.miniredis.server.engine.memory.MemoryBudget;
+import io.miniredis.server.engine.memory.MemoryPurpose;
+import io.miniredis.server.engine.memory.MemoryReservation;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.value.bytes.Slice;
 import java.io.IOException;
@@ -25,7 +26,7 @@ final class MasterStream implements AutoCloseable {
 
   private final CommandTable commands;
   private final Config config;
-  private final HeapLease lease;
+  private final MemoryReservation lease;
   private final CommandDecoder decoder = new CommandDecoder();
   private final Slice word = new Slice();
   private final Slice second = new Slice();
@@ -39,7 +40,7 @@ final class MasterStream implements AutoCloseable {
   MasterStream(CommandTable commands, Config config, MemoryBudget memory) {
     this.config = config;
     this.commands = commands;
-    lease = new HeapLease(memory);
+    lease = memory.open(MemoryPurpose.WORKING);
     decoder.limits(Integer.MAX_VALUE, Effects.MAX_BYTES, true);
   }
 
@@ -57,12 +58,12 @@ final class MasterStream implements AutoCloseable {
       if (capacity > Effects.MAX_BYTES) {
         throw CommandError.OUT_OF_HEAP;
       }
-      lease.reserve(capacity);
+      lease.growForCopy(capacity);
     } catch (CommandError e) {
       throw new UnusableDataException(
           "not enough memory for its command or transaction of more than " + filled + " bytes");
     }
-    lease.add(buffer.length > SMALL ? -buffer.length : 0);
+    lease.grow(buffer.length > SMALL ? -buffer.length : 0);
     buffer = Arrays.copyOf(buffer, (int) capacity);
   }
 
@@ -140,7 +141,7 @@ final class MasterStream implements AutoCloseable {
     System.arraycopy(buffer, whole, next, 0, rest);
     if (next != buffer) {
       lease.close();
-      lease.add(next.length > SMALL ? next.length : 0);
+      lease.grow(next.length > SMALL ? next.length : 0);
       decoder.reset();
       word.clear();
       second.clear();

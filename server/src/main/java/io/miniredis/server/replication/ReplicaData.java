@@ -3,6 +3,7 @@ package io.miniredis.server.replication;
 import io.miniredis.server.engine.Engine;
 import io.miniredis.server.engine.host.CommandReplay;
 import io.miniredis.server.engine.memory.MemoryBudget;
+import io.miniredis.server.engine.memory.MemoryPurpose;
 import io.miniredis.server.persistence.DataReplacer;
 import io.miniredis.server.persistence.SyncFile;
 import io.miniredis.server.persistence.SyncSnapshots;
@@ -200,7 +201,7 @@ final class ReplicaData {
         return String.format(
             Locale.ROOT,
             "the master has more data than the %d MiB that this replica may hold; raise %s",
-            memory.limits().replicated() >> 20,
+            memory.limits().ceiling(MemoryPurpose.REPLICATED) >> 20,
             memory.setting());
       }
       return "its command "

@@ -11,7 +11,7 @@ import io.miniredis.server.engine.client.Session;
 import io.miniredis.server.engine.keyspace.ReplicationRole;
 import io.miniredis.server.engine.keyspace.ServerConditions;
 import io.miniredis.server.engine.memory.MemoryBudget;
-import io.miniredis.server.engine.memory.MemoryShare;
+import io.miniredis.server.engine.memory.MemoryPurpose;
 import io.miniredis.server.engine.spec.Arguments;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.stats.ServerIdentity;
@@ -537,7 +537,7 @@ public final class ReplicaFeeds implements ChangeLog.Follower {
       long unsent = feed.unsentBytes();
       long beyondBacklog = feed.heapBytes() > backlog.heapBytes() ? unsent : 0;
       boolean lacksRoom =
-          memory.surplus(MemoryShare.REPLICA_OUTPUT, beyondBacklog - backlog.heapBytes()) > 0;
+          memory.surplus(MemoryPurpose.REPLICA_OUTPUT, beyondBacklog - backlog.heapBytes()) > 0;
       boolean exceeds =
           engine
               .outputBufferLimiter()

@@ -7,6 +7,7 @@ import io.miniredis.lua.LuaTable;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.Engine;
 import io.miniredis.server.engine.clock.Clock;
+import io.miniredis.server.engine.memory.MemoryPurpose;
 import io.miniredis.server.engine.spec.CommandError;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -41,7 +42,8 @@ public final class Scripting {
   Scripting(Engine engine) {
     rt =
         new LuaState(
-            Math.min(MAX_MEMORY, engine.memory().limits().largestCopy()), engine.memory()::room);
+            Math.min(MAX_MEMORY, engine.memory().limits().largestCopy()),
+            () -> engine.memory().room(MemoryPurpose.WORKING));
     rt.whenCaught(value ->
         value instanceof LuaTable t && t.get(ReplyToLua.ERR) instanceof LuaString line
             ? line
@@ -70,7 +72,11 @@ public final class Scripting {
     rt.globals().set(ARGV, args);
     ReadOnlyGlobals.protect(rt, new LuaTable(rt));
     scripts = rt.environment();
-    cache = new ScriptCache(rt, engine.stats().evictedScripts, engine.memory()::isBeyondGrowth);
+    cache =
+        new ScriptCache(
+            rt,
+            engine.stats().evictedScripts,
+            () -> engine.memory().room(MemoryPurpose.GROWTH) < 0);
     libraries =
         new FunctionLibraries(new LibraryLoader(rt, runner.version, functions, engine.clock()));
     engine.memory().include(() -> cache.bytes() + libraries.heapBytes() + rt.keptBytes());

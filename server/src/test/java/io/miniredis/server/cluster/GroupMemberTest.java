@@ -11,6 +11,7 @@ import io.miniredis.server.cluster.topology.ClusterLayout;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.engine.client.Session;
 import io.miniredis.server.engine.memory.MemoryBudget;
+import io.miniredis.server.engine.memory.MemoryPurpose;
 import io.miniredis.server.testing.TestCertificates;
 import io.miniredis.server.testing.TestCertificates.Issued;
 import io.miniredis.server.testing.TestLogs;
@@ -153,7 +154,7 @@ class GroupMemberTest {
   void aWriteIsRefusedIfTheHeapHasNoRoomForItsEntries() {
     MemoryBudget memory = server.engine().memory();
     int size = 4 << 20;
-    memory.takeAnyway(memory.room() - 7 * size / 2);
+    memory.open(MemoryPurpose.WORKING).grow(memory.room(MemoryPurpose.WORKING) - 7 * size / 2);
     assertThat(committed("SET", "k", "x".repeat(size))).startsWith("-OOM");
   }
 
@@ -165,7 +166,7 @@ class GroupMemberTest {
       client.send("SET", "k", "x".repeat(10_000));
     }
     MemoryBudget memory = server.engine().memory();
-    memory.takeAnyway(memory.room() - (1 << 20));
+    memory.open(MemoryPurpose.WORKING).grow(memory.room(MemoryPurpose.WORKING) - (1 << 20));
     client.write("EXEC");
     log.runUntil(member, client::hasInput);
     assertThat(client.read()).startsWith("-EXECABORT").contains("OOM");
@@ -177,7 +178,7 @@ class GroupMemberTest {
     String script =
         "redis.call('incr','{k}debit') for i=1,ARGV[1] do redis.call('set','k',string.rep('x',10000)) end return redis.call('incr','{k}credit')";
     MemoryBudget memory = server.engine().memory();
-    memory.takeAnyway(memory.room() - (8 << 20));
+    memory.open(MemoryPurpose.WORKING).grow(memory.room(MemoryPurpose.WORKING) - (8 << 20));
     assertThat(committed("EVAL", script, "0", "250")).isEqualTo(":1");
 
     assertThat(begin("EVAL", script, "0", "2000").read()).isEqualTo("closed");
@@ -198,7 +199,7 @@ class GroupMemberTest {
       client.pipeline(isScript ? "EVAL return(redis.call(unpack(ARGV))) 0 " + put : put);
     }
     MemoryBudget memory = server.engine().memory();
-    memory.takeAnyway(memory.room() - (14 << 20));
+    memory.open(MemoryPurpose.WORKING).grow(memory.room(MemoryPurpose.WORKING) - (14 << 20));
 
     assertThat(client.send("EXEC")).isEqualTo("closed");
     log.runUntil(member, () -> member.reloads() == 1 && member.serving() != null);
@@ -211,7 +212,7 @@ class GroupMemberTest {
     TestClient client = server.client();
     client.pipeline("MULTI", "SETRANGE {k}text 1100000 " + "x".repeat(100_000), "DEL k", "GET k");
     MemoryBudget memory = server.engine().memory();
-    memory.takeAnyway(memory.room() - (1 << 20));
+    memory.open(MemoryPurpose.WORKING).grow(memory.room(MemoryPurpose.WORKING) - (1 << 20));
     client.write("EXEC");
     log.runUntil(member, client::hasInput);
 
@@ -226,7 +227,7 @@ class GroupMemberTest {
       committed("SADD", "{k}set", i + "x".repeat(100_000));
     }
     MemoryBudget memory = server.engine().memory();
-    memory.takeAnyway(memory.room() - (1 << 19));
+    memory.open(MemoryPurpose.WORKING).grow(memory.room(MemoryPurpose.WORKING) - (1 << 19));
     TestClient client = server.client();
     client.pipeline("MULTI", "SET k new", command);
     client.write("EXEC");
@@ -240,7 +241,7 @@ class GroupMemberTest {
   @ValueSource(ints = {200_000, 3_000_000})
   void smallRequestsWithLargeEffectsFailAloneAndCauseNoReload(int offset) {
     MemoryBudget memory = server.engine().memory();
-    memory.takeAnyway(memory.room() - (8 << 20));
+    memory.open(MemoryPurpose.WORKING).grow(memory.room(MemoryPurpose.WORKING) - (8 << 20));
     TestClient client = server.client();
     client.send("MULTI");
     for (int i = 0; i < 60; i++) {

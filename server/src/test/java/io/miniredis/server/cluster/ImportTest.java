@@ -9,6 +9,7 @@ import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.cluster.topology.ClusterLayout;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.engine.memory.MemoryBudget;
+import io.miniredis.server.engine.memory.MemoryPurpose;
 import io.miniredis.server.testing.TestLogs;
 import io.miniredis.server.testing.TestServer;
 import io.miniredis.testkit.TestClient;
@@ -44,7 +45,7 @@ class ImportTest {
       single.execute("SAVE");
     }
     MemoryBudget memory = first.engine().memory();
-    memory.takeAnyway(memory.room() - (12 << 20));
+    memory.open(MemoryPurpose.WORKING).grow(memory.room(MemoryPurpose.WORKING) - (12 << 20));
     ClusterNode leader = join(first, log);
     ManualLog copy = new ManualLog();
     ClusterNode replica = join(second, copy);

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.miniredis.server.engine.changelog.ChangeLog;
 import io.miniredis.server.engine.keyspace.BusyScript;
 import io.miniredis.server.engine.memory.HeapLimits;
-import io.miniredis.server.engine.memory.Watermark;
+import io.miniredis.server.engine.memory.MemoryPurpose;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -132,7 +132,7 @@ class ValueTimerRunnerTest {
       local.advance(Duration.ofMillis(20));
     }
     assertThat(log.bytes).isPositive();
-    assertThat(local.engine.memory().roomAbove(Watermark.MIN)).isPositive();
+    assertThat(local.engine.memory().room(MemoryPurpose.DEFERRABLE)).isPositive();
 
     for (int step = 0; step < 2000; step++) {
       log.bytes = 0;

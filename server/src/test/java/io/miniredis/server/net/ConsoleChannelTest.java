@@ -2,8 +2,8 @@ package io.miniredis.server.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.miniredis.server.engine.memory.HeapLease;
 import io.miniredis.server.engine.memory.MemoryBudget;
+import io.miniredis.server.engine.memory.MemoryPurpose;
 import io.miniredis.server.testing.TestServer;
 import io.netty.channel.DefaultEventLoop;
 import io.netty.channel.EventLoop;
@@ -23,10 +23,11 @@ class ConsoleChannelTest {
     EventLoop loop = new DefaultEventLoop();
     try {
       MemoryBudget memory = server.engine().memory();
-      long room = memory.room();
+      long room = memory.room(MemoryPurpose.WORKING);
       var channel =
           new ConsoleChannel(
-              new InetSocketAddress(InetAddress.getLoopbackAddress(), 1), new HeapLease(memory));
+              new InetSocketAddress(InetAddress.getLoopbackAddress(), 1),
+              memory.open(MemoryPurpose.WORKING));
       channel.config().setAutoRead(reads);
       loop.register(channel).sync();
       ConsoleConnection console = channel.peer();
@@ -37,7 +38,9 @@ class ConsoleChannelTest {
       loop.submit(() -> {}).sync(); // after the sends, which may have queued the closing
 
       assertThat(loop.submit(channel::isOpen).get()).isEqualTo(reads);
-      assertThat(memory.room()).as("room after the requests").isGreaterThan(room - (1 << 20));
+      assertThat(memory.room(MemoryPurpose.WORKING))
+          .as("room after the requests")
+          .isGreaterThan(room - (1 << 20));
     } finally {
       loop.shutdownGracefully(0, 0, TimeUnit.SECONDS).sync();
     }

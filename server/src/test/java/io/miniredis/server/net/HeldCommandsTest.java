@@ -9,6 +9,7 @@ import io.miniredis.server.engine.changelog.ChangeLog;
 import io.miniredis.server.engine.client.HoldReason;
 import io.miniredis.server.engine.client.OffloadedTask;
 import io.miniredis.server.engine.client.Session;
+import io.miniredis.server.engine.memory.MemoryPurpose;
 import io.miniredis.server.testing.TestServer;
 import io.miniredis.server.testserver.EngineReset;
 import io.miniredis.testkit.Await;
@@ -297,7 +298,7 @@ class HeldCommandsTest {
 
   private Row noWorkingMemory() {
     engine.serverCron().pause(true); // each tick would present the command again
-    AtomicLong used = new AtomicLong(engine.memory().room() - MB);
+    AtomicLong used = new AtomicLong(engine.memory().room(MemoryPurpose.WORKING) - MB);
     engine.memory().includeWorking(used::get);
     Runnable free =
         () -> {

@@ -7,6 +7,7 @@ import io.miniredis.server.EngineAccess;
 import io.miniredis.server.MiniRedis;
 import io.miniredis.server.engine.clock.ManualClock;
 import io.miniredis.server.engine.memory.MemoryBudget;
+import io.miniredis.server.engine.memory.MemoryPurpose;
 import io.miniredis.server.testing.TestServer;
 import io.miniredis.testkit.Await;
 import io.miniredis.testkit.TestClient;
@@ -272,7 +273,7 @@ class AppendOnlyFileTest {
     server = start();
     assertThat(client(server).pipeline("BITCOUNT inverted")).containsExactly(":33554431");
     MemoryBudget memory = EngineAccess.of(server).memory();
-    assertThat(memory.hardLimit() - memory.room()).isLessThan(32 << 20);
+    assertThat(memory.hardLimit() - memory.room(MemoryPurpose.WORKING)).isLessThan(32 << 20);
   }
 
   @Test

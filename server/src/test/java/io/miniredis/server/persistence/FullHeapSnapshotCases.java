@@ -7,6 +7,7 @@ import io.miniredis.server.engine.LocalEngine;
 import io.miniredis.server.engine.keyspace.SnapshotAbortedException;
 import io.miniredis.server.engine.memory.HeapLimits;
 import io.miniredis.server.engine.memory.MemoryBudget;
+import io.miniredis.server.engine.memory.MemoryPurpose;
 import io.miniredis.server.persistence.disk.DiscardingAppender;
 import io.miniredis.server.persistence.disk.Disk;
 import io.miniredis.server.persistence.snapshot.FunctionStore;
@@ -123,7 +124,9 @@ abstract class FullHeapSnapshotCases {
   @MethodSource({"collections", "largeParts"})
   void deletedDataCountsUntilNewDataNeedsItsRoom(Shape shape) {
     fill(shape);
-    budget.takeAnyway(MB); // otherwise the largest JSON document fits into the working memory
+    budget
+        .open(MemoryPurpose.WORKING)
+        .grow(MB); // otherwise the largest JSON document fits into the working memory
     long unaccounted = unaccountedHeap();
 
     assertIsAborted(() -> {
@@ -231,7 +234,7 @@ abstract class FullHeapSnapshotCases {
 
   private long unaccountedHeap() {
     budget.recount();
-    return liveHeap() - (budget.hardLimit() - budget.room());
+    return liveHeap() - (budget.hardLimit() - budget.room(MemoryPurpose.WORKING));
   }
 
   private long liveHeap() {

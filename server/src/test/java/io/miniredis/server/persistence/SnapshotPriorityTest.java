@@ -7,6 +7,7 @@ import io.miniredis.server.engine.LocalEngine;
 import io.miniredis.server.engine.keyspace.SnapshotAbortedException;
 import io.miniredis.server.engine.memory.HeapLimits;
 import io.miniredis.server.engine.memory.MemoryBudget;
+import io.miniredis.server.engine.memory.MemoryPurpose;
 import io.miniredis.server.persistence.disk.DiscardingAppender;
 import io.miniredis.server.persistence.snapshot.FunctionStore;
 import io.miniredis.server.persistence.snapshot.SnapshotFile;
@@ -43,7 +44,7 @@ class SnapshotPriorityTest {
       assertThat(client.send("SET " + i + VALUE)).isEqualTo("+OK");
     }
     budget.recount();
-    heldByOthers = budget.room() - (budget.hardLimit() - budget.heapLimit());
+    heldByOthers = budget.room(MemoryPurpose.WORKING) - (budget.hardLimit() - budget.heapLimit());
   }
 
   @AfterEach

@@ -10,8 +10,9 @@ import io.miniredis.search.index.SearchIndex;
 import io.miniredis.search.index.UnfinishedIndexException;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.clock.TimerQueue;
-import io.miniredis.server.engine.memory.HeapLease;
 import io.miniredis.server.engine.memory.MemoryBudget;
+import io.miniredis.server.engine.memory.MemoryPurpose;
+import io.miniredis.server.engine.memory.MemoryReservation;
 import io.miniredis.server.engine.spec.CommandError;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -38,7 +39,7 @@ final class HeldQuery implements Callable<HeldQuery> {
   private final ThreadPoolExecutor workers;
   private final long timeoutMillis;
   private final long now;
-  private final HeapLease memory;
+  private final MemoryReservation memory;
   private final ReplyWriter reply = new ReplyWriter(new LeasedReply());
 
   /** The work of a worker; null while the query waits for a build. */
@@ -64,7 +65,7 @@ final class HeldQuery implements Callable<HeldQuery> {
     indexes = Indexes.of(call);
     workers = indexes.threads().workers();
     now = call.now();
-    memory = new HeapLease(indexes.memory());
+    memory = indexes.memory().open(MemoryPurpose.WORKING);
     reply.protocol(call.reply().protocol());
     reply.bounded(true);
   }
@@ -269,10 +270,10 @@ final class HeldQuery implements Callable<HeldQuery> {
   // ---- memory
 
   private void reserve(long bytes) {
-    if (!indexes.memory().hasRoom(bytes)) {
+    if (!indexes.memory().makeRoom(bytes)) {
       throw CommandError.OUT_OF_HEAP;
     }
-    memory.add(bytes);
+    memory.grow(bytes);
   }
 
   private void closeView() {
@@ -294,10 +295,10 @@ final class HeldQuery implements Callable<HeldQuery> {
     public long grow(long size, boolean mayRefuse) {
       if (size >= allowed) {
         long more = size + MemoryBudget.LARGE - allowed;
-        if (size > indexes.memory().limits().largestCopy() || !indexes.memory().hasRoom(more)) {
+        if (size > indexes.memory().limits().largestCopy() || !indexes.memory().makeRoom(more)) {
           return size - 1;
         }
-        memory.add(more);
+        memory.grow(more);
         allowed += more;
       }
       return allowed;

@@ -3,9 +3,9 @@ package io.miniredis.search.index;
 import io.miniredis.search.argument.SearchError;
 import io.miniredis.search.config.SearchSettings;
 import io.miniredis.server.engine.Engine;
-import io.miniredis.server.engine.memory.HeapLease;
 import io.miniredis.server.engine.memory.MemoryBudget;
-import io.miniredis.server.engine.memory.Watermark;
+import io.miniredis.server.engine.memory.MemoryPurpose;
+import io.miniredis.server.engine.memory.MemoryReservation;
 import io.miniredis.server.engine.spec.CommandError;
 import java.util.HashMap;
 import java.util.List;
@@ -25,7 +25,7 @@ public final class Cursors {
   private final Engine engine;
   private final Map<Long, Cursor> byId = new HashMap<>();
   private final Map<SearchIndex, Integer> countByIndex = new HashMap<>();
-  private final HeapLease lease;
+  private final MemoryReservation lease;
   // The memory that all open cursors use.
   private long heapBytes;
 
@@ -63,7 +63,7 @@ public final class Cursors {
 
   Cursors(Engine engine) {
     this.engine = engine;
-    lease = new HeapLease(engine.memory());
+    lease = engine.memory().open(MemoryPurpose.WORKING);
     engine.serverCron().alsoAtEachTick(this::expire);
   }
 
@@ -125,7 +125,7 @@ public final class Cursors {
   private synchronized boolean takeTooMuchMemory() {
     MemoryBudget memory = engine.memory();
     return heapBytes > HEAP_SHARE * memory.heapLimit()
-        || (heapBytes > MemoryBudget.LARGE && memory.roomAbove(Watermark.LOW) < 0);
+        || (heapBytes > MemoryBudget.LARGE && memory.room(MemoryPurpose.SPARE) < 0);
   }
 
   /** Registers a cursor as open, so that the client can read its next page. */
@@ -148,7 +148,7 @@ public final class Cursors {
   private void count(Cursor cursor, int sign) {
     countByIndex.merge(cursor.index, sign, (a, b) -> a + b == 0 ? null : a + b);
     heapBytes += sign * cursor.countedBytes;
-    lease.add(sign * cursor.countedBytes);
+    lease.grow(sign * cursor.countedBytes);
   }
 
   /**

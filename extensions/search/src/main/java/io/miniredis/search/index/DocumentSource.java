@@ -8,6 +8,8 @@ import io.miniredis.search.schema.Field;
 import io.miniredis.search.schema.IndexDefinition;
 import io.miniredis.search.text.Language;
 import io.miniredis.server.engine.keyspace.Dataset;
+import io.miniredis.server.engine.memory.MemoryBudget;
+import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.value.HeapMeter;
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.hash.HashValue;
@@ -15,6 +17,7 @@ import io.miniredis.server.value.table.PackedRecord;
 import io.miniredis.stack.json.value.JsonValue;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,7 +46,10 @@ public abstract sealed class DocumentSource permits HashSource, JsonSource {
    * another type than the index covers.
    */
   static @Nullable DocumentSource of(
-      IndexDefinition definition, Dataset.@Nullable StoredValue stored, long now, HeapMeter heap) {
+      IndexDefinition definition,
+      Dataset.@Nullable StoredValue stored,
+      long now,
+      MemoryBudget memory) {
     if (stored == null) {
       return null;
     }
@@ -51,6 +57,7 @@ public abstract sealed class DocumentSource permits HashSource, JsonSource {
     if (expiry <= now) {
       return null;
     }
+    HeapMeter heap = withinRoom(memory);
     if (definition.onJson()) {
       return stored.value() instanceof JsonValue json
           ? new JsonSource(definition, json, expiry, heap)
@@ -59,6 +66,16 @@ public abstract sealed class DocumentSource permits HashSource, JsonSource {
     return stored.value() instanceof HashValue hash && hash.size(now) > 0
         ? new HashSource(definition, hash, expiry, now, heap)
         : null;
+  }
+
+  /** A source is garbage when its document has been read, so it only checks that there is room. */
+  private static HeapMeter withinRoom(MemoryBudget memory) {
+    AtomicLong total = new AtomicLong();
+    return new HeapMeter(bytes -> {
+      if (!memory.makeRoom(total.addAndGet(bytes))) {
+        throw CommandError.OUT_OF_HEAP;
+      }
+    });
   }
 
   /**

@@ -3,8 +3,8 @@ package io.miniredis.search.index;
 import io.miniredis.search.schema.IndexDefinition;
 import io.miniredis.server.engine.Engine;
 import io.miniredis.server.engine.keyspace.Dataset;
-import io.miniredis.server.engine.memory.HeapLease;
-import io.miniredis.server.engine.memory.MemoryShare;
+import io.miniredis.server.engine.memory.MemoryPurpose;
+import io.miniredis.server.engine.memory.MemoryReservation;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.KeyspaceEvent;
 import io.miniredis.server.value.bytes.Slice;
@@ -63,7 +63,7 @@ final class Indexer {
   private final SearchIndex index;
   private final IndexDefinition definition;
   private final LongConsumer memoryAccount;
-  private final HeapLease workingMemory;
+  private final MemoryReservation workingMemory;
   private final SerialTask builder;
 
   /**
@@ -100,11 +100,11 @@ final class Indexer {
     this.index = index;
     this.memoryAccount = memoryAccount;
     definition = index.definition();
-    workingMemory = new HeapLease(engine.memory());
+    workingMemory = engine.memory().open(MemoryPurpose.WORKING);
     long bufferBytes =
         Math.max(
             2 * InvertedIndex.FLUSH_BYTES,
-            Math.min(MAX_BUFFER_BYTES, engine.memory().share(MemoryShare.INDEX_BUFFER)));
+            Math.min(MAX_BUFFER_BYTES, engine.memory().share(MemoryPurpose.INDEX_BUFFER)));
     Maintenance maintenance =
         new Maintenance(
             executor,
@@ -112,7 +112,7 @@ final class Indexer {
             this::fail,
             this::refused,
             bufferBytes,
-            engine.memory().share(MemoryShare.DELETED_VECTORS),
+            engine.memory().share(MemoryPurpose.DELETED_VECTORS),
             engine.config()::loggable);
     contents = new IndexContents(maintenance, lastId);
     builder = maintenance.task(this::buildInBackground);
@@ -190,7 +190,7 @@ final class Indexer {
   }
 
   private @Nullable DocumentSource source(Dataset.@Nullable StoredValue stored, long now) {
-    return DocumentSource.of(definition, stored, now, engine.memory().roomCheck());
+    return DocumentSource.of(definition, stored, now, engine.memory());
   }
 
   private static long expiry(@Nullable DocumentSource source) {
@@ -502,7 +502,7 @@ final class Indexer {
     for (IndexBuild build : builds) {
       working += build.heapBytes();
     }
-    workingMemory.add(working - leased);
+    workingMemory.grow(working - leased);
     leased = working;
   }
 

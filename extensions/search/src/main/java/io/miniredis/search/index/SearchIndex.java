@@ -429,8 +429,7 @@ public final class SearchIndex {
             Indexes.DATABASE,
             key,
             stored -> {
-              DocumentSource source =
-                  DocumentSource.of(definition, stored, now, engine.memory().roomCheck());
+              DocumentSource source = DocumentSource.of(definition, stored, now, engine.memory());
               return source == null || !source.passesFilter(key) ? null : source.all(1);
             });
   }
@@ -457,7 +456,7 @@ public final class SearchIndex {
                 key,
                 stored -> {
                   DocumentSource source =
-                      DocumentSource.of(definition, stored, now, engine.memory().roomCheck());
+                      DocumentSource.of(definition, stored, now, engine.memory());
                   if (source == null) {
                     return null;
                   }

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.miniredis.server.engine.LocalEngine;
 import io.miniredis.server.engine.memory.HeapLimits;
 import io.miniredis.server.engine.memory.MemoryBudget;
+import io.miniredis.server.engine.memory.MemoryPurpose;
+import io.miniredis.server.engine.memory.MemoryReservation;
 import java.time.Duration;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -22,13 +24,14 @@ class JsonWorkingMemoryTest {
 
   private final LocalEngine local = LocalEngine.withManualTicker(HeapLimits.ofWholeHeap());
   private final LocalEngine.Client client = local.client();
+  private final MemoryReservation others = local.engine.memory().open(MemoryPurpose.WORKING);
 
   @BeforeEach
   void fillTheHeap() {
     String text = "\"" + "x".repeat(100_000) + "\"";
     client.send("JSON.SET j $ {\"a\":" + MANY + ",\"s\":" + text + ",\"b\":[1,2,3,4,5,6,7,8]}");
     MemoryBudget memory = local.engine.memory();
-    memory.takeAnyway(memory.room() - 4_000_000);
+    others.grow(memory.room(MemoryPurpose.WORKING) - 4_000_000);
   }
 
   @AfterEach
@@ -71,7 +74,7 @@ class JsonWorkingMemoryTest {
   void aDocumentStopsGrowingWhileItCanStillBeSaved() {
     // The elements share one string, so the document is long and yet takes little heap.
     long longest = local.engine.memory().heapLimit() / 4;
-    local.engine.memory().takeAnyway(-8 * longest);
+    others.grow(-8 * longest);
     int length = 1_000_000;
     client.send("JSON.SET k $ [" + "0,".repeat((int) (longest / length) - 2) + "0]");
     String text = "\"" + "x".repeat(length) + "\"";

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.server.engine.LocalEngine;
 import io.miniredis.server.engine.memory.MemoryBudget;
+import io.miniredis.server.engine.memory.MemoryPurpose;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -26,7 +27,7 @@ class VSimWorkingMemoryTest {
       client.send("VADD v VALUES 2 1 " + i + " e" + i + " SETATTR " + attributes + "}");
     }
     MemoryBudget memory = local.engine.memory();
-    memory.takeAnyway(memory.room() - 4_000_000);
+    memory.open(MemoryPurpose.WORKING).grow(memory.room(MemoryPurpose.WORKING) - 4_000_000);
     return client.send("VSIM v ELE e0 COUNT 1 TRUTH FILTER " + filter);
   }
 

@@ -16,8 +16,9 @@ import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.OtherGroups;
 import io.miniredis.server.engine.client.GatherStep;
-import io.miniredis.server.engine.memory.HeapLease;
 import io.miniredis.server.engine.memory.MemoryBudget;
+import io.miniredis.server.engine.memory.MemoryPurpose;
+import io.miniredis.server.engine.memory.MemoryReservation;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.StableErrors;
 import io.miniredis.server.value.HeapSize;
@@ -145,10 +146,10 @@ public final class Coordinator implements OtherGroups {
     if (!gathers) {
       return runner.run(request, GatherStep.NONE);
     }
-    try (HeapLease lease = new HeapLease(memory)) {
+    try (MemoryReservation lease = memory.open(MemoryPurpose.WORKING)) {
       List<Part> parts = new ArrayList<>();
       for (byte[] response : askAll(ClusterRpc.Request.QUERY_PART, request::write)) {
-        lease.reserve(2L * response.length);
+        lease.growForCopy(2L * response.length);
         WireReader in = new WireReader(response);
         parts.add(new Part(SlotSet.read(in), in.number(), in.bytes()));
       }
@@ -260,7 +261,7 @@ public final class Coordinator implements OtherGroups {
   private List<byte[]> askAll(ClusterRpc.Request request, Consumer<WireWriter> arguments) {
     Map<GroupInfo, CompletableFuture<byte[]>> pending = new LinkedHashMap<>();
     // Accounts for the memory of the responses that are held until the slowest shard has answered.
-    HeapLease early = new HeapLease(memory);
+    MemoryReservation early = memory.open(MemoryPurpose.WORKING);
     try {
       for (GroupInfo group : view.topology().groups()) {
         pending.put(group, counted(send(group, request, arguments), early));
@@ -282,9 +283,9 @@ public final class Coordinator implements OtherGroups {
   }
 
   private static CompletableFuture<byte[]> counted(
-      CompletableFuture<byte[]> response, HeapLease lease) {
+      CompletableFuture<byte[]> response, MemoryReservation lease) {
     return response.thenApply(bytes -> {
-      lease.add(HeapSize.ofBytes(bytes.length));
+      lease.grow(HeapSize.ofBytes(bytes.length));
       return bytes;
     });
   }

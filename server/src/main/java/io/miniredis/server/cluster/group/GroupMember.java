@@ -27,7 +27,7 @@ import io.miniredis.server.engine.keyspace.LoadingState;
 import io.miniredis.server.engine.keyspace.ServerRole;
 import io.miniredis.server.engine.keyspace.Shards;
 import io.miniredis.server.engine.memory.MemoryBudget;
-import io.miniredis.server.engine.memory.MemoryShare;
+import io.miniredis.server.engine.memory.MemoryPurpose;
 import io.miniredis.server.engine.space.DiskSpace;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.StableErrors;
@@ -855,7 +855,7 @@ public final class GroupMember implements StateMachine, ChangeLog.Follower {
               log,
               loop,
               elected.term(),
-              memory.share(MemoryShare.CHANGE_LOG),
+              memory.share(MemoryPurpose.CHANGE_LOG),
               commitTimes,
               loop.coalescing(() -> loop.exclusively(this::dropEndedLeadership)));
       become(new Starting(next));

@@ -6,7 +6,7 @@ import io.miniredis.server.cluster.control.Futures;
 import io.miniredis.server.engine.client.CommitBarrier;
 import io.miniredis.server.engine.client.Session;
 import io.miniredis.server.engine.memory.MemoryBudget;
-import io.miniredis.server.engine.memory.MemoryShare;
+import io.miniredis.server.engine.memory.MemoryPurpose;
 import io.miniredis.server.pubsub.MessageGate;
 import io.miniredis.server.pubsub.Outbox;
 import io.miniredis.server.pubsub.PubSub;
@@ -111,7 +111,7 @@ public final class UncommittedMessages implements MessageGate {
     this.pubsub = pubsub;
     this.memory = memory;
     memory.includeWorking(heapBytes::get);
-    congestionBytes = Math.min(4 << 20, memory.share(MemoryShare.UNCOMMITTED_MESSAGES));
+    congestionBytes = Math.min(4 << 20, memory.share(MemoryPurpose.UNCOMMITTED_MESSAGES));
     this.thread = thread;
     release = Futures.coalescing(thread, this::releaseBatch);
   }
@@ -146,7 +146,7 @@ public final class UncommittedMessages implements MessageGate {
       delivery.run();
       return;
     }
-    if (memory.surplus(MemoryShare.UNCOMMITTED_MESSAGES, heapBytes.get()) > 0) {
+    if (memory.surplus(MemoryPurpose.UNCOMMITTED_MESSAGES, heapBytes.get()) > 0) {
       dropped.incrementAndGet();
     } else {
       if (heapBytes.addAndGet(bytes) > congestionBytes && congested.compareAndSet(false, true)) {

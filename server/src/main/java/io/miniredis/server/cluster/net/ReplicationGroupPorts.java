@@ -5,7 +5,8 @@ import io.miniredis.server.cluster.group.LeaderWatch;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.engine.Engine;
-import io.miniredis.server.engine.memory.HeapLease;
+import io.miniredis.server.engine.memory.MemoryPurpose;
+import io.miniredis.server.engine.memory.MemoryReservation;
 import io.miniredis.server.net.AdmissionControl;
 import io.miniredis.server.net.KeepAlive;
 import io.miniredis.server.net.NetworkServer;
@@ -184,8 +185,8 @@ public final class ReplicationGroupPorts {
    */
   private Runnable reserveMemory(Channel channel, int bytes, Runnable leave) {
     PreAuthGuard.release(channel);
-    HeapLease lease = new HeapLease(engine.memory());
-    lease.add(bytes);
+    MemoryReservation lease = engine.memory().open(MemoryPurpose.WORKING);
+    lease.grow(bytes);
     return () -> {
       lease.close();
       leave.run();

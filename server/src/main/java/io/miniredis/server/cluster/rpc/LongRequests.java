@@ -4,8 +4,9 @@ import io.miniredis.server.cluster.control.ControlLoop;
 import io.miniredis.server.cluster.control.Futures;
 import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.engine.clock.Scheduler;
-import io.miniredis.server.engine.memory.HeapLease;
 import io.miniredis.server.engine.memory.MemoryBudget;
+import io.miniredis.server.engine.memory.MemoryPurpose;
+import io.miniredis.server.engine.memory.MemoryReservation;
 import io.miniredis.server.engine.spec.CommandError;
 import java.io.ByteArrayOutputStream;
 import java.util.Arrays;
@@ -39,14 +40,14 @@ public final class LongRequests {
     final CompletableFuture<byte[]> response;
     volatile long askedNanos;
 
-    private final HeapLease lease;
+    private final MemoryReservation lease;
 
     Job(CompletableFuture<byte[]> work, MemoryBudget memory) {
-      HeapLease own = new HeapLease(memory);
+      MemoryReservation own = memory.open(MemoryPurpose.WORKING);
       lease = own;
       response =
           work.thenApply(bytes -> {
-            own.add(bytes.length);
+            own.grow(bytes.length);
             return bytes;
           });
     }
@@ -102,7 +103,7 @@ public final class LongRequests {
     }
     long id = loop.newId();
     CompletableFuture<byte[]> response = new CompletableFuture<>();
-    HeapLease lease = new HeapLease(memory);
+    MemoryReservation lease = memory.open(MemoryPurpose.WORKING);
     receive(
         rpc.send(
             node,
@@ -121,7 +122,7 @@ public final class LongRequests {
       NodeAddress node,
       long id,
       ByteArrayOutputStream received,
-      HeapLease lease,
+      MemoryReservation lease,
       CompletableFuture<byte[]> response) {
     var unused =
         piece
@@ -154,14 +155,14 @@ public final class LongRequests {
    * Reserves heap for one chunk of a response that arrives in several. The first chunk is never
    * refused for lack of memory, because it may be the reply to a change that has already happened.
    */
-  private void reserve(int bytes, boolean refusable, HeapLease lease) {
+  private void reserve(int bytes, boolean refusable, MemoryReservation lease) {
     // Reserve three times the size: the stream that collects the response doubles its array as it
     // grows, and copies it at the end.
     long withCopies = 3L * bytes;
-    if (refusable && !memory.hasRoom(withCopies)) {
+    if (refusable && !memory.makeRoom(withCopies)) {
       throw CommandError.of(memory.outOfHeapError());
     }
-    lease.add(withCopies);
+    lease.grow(withCopies);
   }
 
   private CompletableFuture<byte[]> begin(String name, WireReader in) {

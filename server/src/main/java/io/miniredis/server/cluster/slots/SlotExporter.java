@@ -20,9 +20,9 @@ import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.clock.Clock;
-import io.miniredis.server.engine.memory.HeapLease;
 import io.miniredis.server.engine.memory.MemoryBudget;
-import io.miniredis.server.engine.memory.MemoryShare;
+import io.miniredis.server.engine.memory.MemoryPurpose;
+import io.miniredis.server.engine.memory.MemoryReservation;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.value.HeapMeter;
 import io.miniredis.server.value.Value;
@@ -160,9 +160,9 @@ public final class SlotExporter {
     memory.recount();
     fields.put("bytes", sizes.bytes());
     fields.put("object_bytes", memory.asObjects(sizes.bytes()));
-    fields.put("data_room", memory.roomForArrays());
-    fields.put("object_room", -memory.excess());
-    fields.put("heap_room", memory.roomAtRest());
+    fields.put("data_room", memory.currentLimit() - memory.stored());
+    fields.put("object_room", memory.room(MemoryPurpose.DATA));
+    fields.put("heap_room", memory.room(MemoryPurpose.AT_REST));
     fields.put("largest_bytes", sizes.largestBytes());
     fields.put("largest_key", sizes.largestKey());
     return fields;
@@ -280,7 +280,8 @@ public final class SlotExporter {
     final Transfer transfer;
     final Leadership leadership = member.requireServing();
     final Set<String> written = ConcurrentHashMap.newKeySet();
-    final HeapLease lease = new HeapLease(memory); // the memory of the current batch
+    final MemoryReservation lease =
+        memory.open(MemoryPurpose.WORKING); // the memory of the current batch
     KeyBatch batch = new KeyBatch();
     long usedNanos = loop.nanos();
     private boolean isReleased;
@@ -359,11 +360,11 @@ public final class SlotExporter {
     }
 
     private void reserve(long bytes, KeyBatch next) {
-      if (next.size() + bytes > memory.roomAtRest()) {
+      if (next.size() + bytes > memory.room(MemoryPurpose.AT_REST)) {
         throw MigrationTask.permanent(
             "the source has no room to copy " + next.sizes + "; raise " + memory.setting());
       }
-      lease.reserve(bytes);
+      lease.growForCopy(bytes);
     }
 
     /**
@@ -374,7 +375,7 @@ public final class SlotExporter {
       written.removeAll(linked);
       List<String> sample = written.stream().limit(MEASURED_KEYS).toList();
       long rest = keys.sizes(sample).bytes() / Math.max(1, sample.size()) * written.size();
-      if (written.size() <= FEW_KEYS && rest <= memory.share(MemoryShare.SLOT_MIGRATION)) {
+      if (written.size() <= FEW_KEYS && rest <= memory.share(MemoryPurpose.SLOT_MIGRATION)) {
         return false;
       }
       if (rest >= roundBytes * SHRINKAGE) {

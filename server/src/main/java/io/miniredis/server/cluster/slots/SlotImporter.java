@@ -18,8 +18,9 @@ import io.miniredis.server.cluster.topology.GroupInfo;
 import io.miniredis.server.cluster.topology.SlotSet;
 import io.miniredis.server.cluster.topology.Topology;
 import io.miniredis.server.engine.clock.Clock;
-import io.miniredis.server.engine.memory.HeapLease;
 import io.miniredis.server.engine.memory.MemoryBudget;
+import io.miniredis.server.engine.memory.MemoryPurpose;
+import io.miniredis.server.engine.memory.MemoryReservation;
 import io.miniredis.server.engine.spec.CommandError;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -304,7 +305,7 @@ public final class SlotImporter {
      * follow.
      */
     private CompletableFuture<Boolean> transferBatch(GroupInfo source) {
-      HeapLease lease = new HeapLease(memory);
+      MemoryReservation lease = memory.open(MemoryPurpose.WORKING);
       List<byte[]> pieces = new ArrayList<>();
       return fetch(source, pieces, lease)
           .thenCompose(in -> {
@@ -325,7 +326,7 @@ public final class SlotImporter {
      * with a reader for the remaining fields of the last response.
      */
     private CompletableFuture<WireReader> fetch(
-        GroupInfo source, List<byte[]> pieces, HeapLease lease) {
+        GroupInfo source, List<byte[]> pieces, MemoryReservation lease) {
       return rpc.call(source.leader(), ClusterRpc.Request.EXPORT_NEXT, out -> out.text(attempt))
           .thenCompose(in -> {
             byte[] piece = task.counted(in.bytes());
@@ -336,7 +337,7 @@ public final class SlotImporter {
               requireRoom(piece.length + following);
             }
             // This runs in the background, because reserving heap may wait for a snapshot.
-            return loop.run(() -> lease.reserve(piece.length))
+            return loop.run(() -> lease.growForCopy(piece.length))
                 .thenCompose(reserved ->
                     following > 0
                         ? fetch(source, pieces, lease)
@@ -346,13 +347,13 @@ public final class SlotImporter {
 
     private void requireRoom(long batchBytes) {
       String lack;
-      if (sizes.bytes() > memory.roomForArrays()) {
+      if (sizes.bytes() > memory.currentLimit() - memory.stored()) {
         lack =
             "room for "
                 + sizes
                 + "; raise "
                 + (memory.isLimitedByMaxmemory() ? "maxmemory" : memory.setting());
-      } else if (sizes.bytes() + COPIES * batchBytes > memory.roomAtRest()) {
+      } else if (sizes.bytes() + COPIES * batchBytes > memory.room(MemoryPurpose.AT_REST)) {
         lack = "room to copy " + sizes + "; raise " + memory.setting();
       } else if (memory.disk().isFull()) {
         lack = "disk space left";
@@ -364,13 +365,13 @@ public final class SlotImporter {
           : CommandError.of("ERR the destination is still deleting the keys of an earlier move");
     }
 
-    private static byte[] join(List<byte[]> pieces, HeapLease lease) {
+    private static byte[] join(List<byte[]> pieces, MemoryReservation lease) {
       long bytes = pieces.stream().mapToLong(piece -> piece.length).sum();
-      lease.reserve(bytes);
+      lease.growForCopy(bytes);
       ByteBuffer batch = ByteBuffer.allocate(Math.toIntExact(bytes));
       pieces.forEach(batch::put);
       pieces.clear();
-      lease.add(-bytes);
+      lease.grow(-bytes);
       return batch.array();
     }
 
@@ -378,7 +379,7 @@ public final class SlotImporter {
       if (flushes != keys.flushes()) {
         throw CommandError.of("ERR the keys were flushed during the migration");
       }
-      if (!memory.hasRoom(sizes.bytes() + (COPIES - 1L) * batch.length)) {
+      if (!memory.makeRoom(sizes.bytes() + (COPIES - 1L) * batch.length)) {
         throw CommandError.of("ERR the working memory of the destination is in use");
       }
       try {

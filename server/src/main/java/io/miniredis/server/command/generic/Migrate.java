@@ -13,9 +13,10 @@ import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.config.type.IpNetwork;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.Command;
-import io.miniredis.server.engine.memory.HeapLease;
 import io.miniredis.server.engine.memory.MemoryBudget;
 import io.miniredis.server.engine.memory.MemoryNeed;
+import io.miniredis.server.engine.memory.MemoryPurpose;
+import io.miniredis.server.engine.memory.MemoryReservation;
 import io.miniredis.server.engine.spec.AclCategory;
 import io.miniredis.server.engine.spec.Arguments;
 import io.miniredis.server.engine.spec.CommandError;
@@ -147,10 +148,10 @@ final class Migrate implements Command {
 
   /** The command's reservations end when it begins to wait, so the transfer has its own. */
   private KeyMigration.Outcome offload(Call call, KeyMigration migration) {
-    HeapLease lease = new HeapLease(memoryBudget);
+    MemoryReservation lease = memoryBudget.open(MemoryPurpose.WORKING);
     return call.offload(() -> {
       try (lease) {
-        lease.add(migration.bytes());
+        lease.grow(migration.bytes());
         return migration.run(outbound.lookUp(migration.target().host(), migration.timeoutMillis()));
       }
     });

@@ -6,6 +6,7 @@ import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.memory.MemoryBudget;
+import io.miniredis.server.engine.memory.MemoryPurpose;
 import io.miniredis.server.engine.stats.ServerStats;
 import io.miniredis.server.replication.ReplicaFeeds;
 import io.miniredis.server.scripting.LazyScripting;
@@ -91,7 +92,7 @@ final class InfoMemory {
         .put("jvm_heap_max", Runtime.getRuntime().maxMemory())
         .put("jvm_heap_limit", memoryBudget.currentHeapLimit())
         .put("jvm_heap_hard_limit", memoryBudget.hardLimit())
-        .put("jvm_heap_room", memoryBudget.room())
+        .put("jvm_heap_room", memoryBudget.room(MemoryPurpose.WORKING))
         .put("jvm_heap_pacing_ms", memoryBudget.pacedMillis())
         .zeros(
             "mem_overhead_db_hashtable_rehashing",

@@ -5,6 +5,7 @@ import io.miniredis.server.engine.keyspace.LoadingState;
 import io.miniredis.server.engine.memory.ClientEviction;
 import io.miniredis.server.engine.memory.HeapSizer;
 import io.miniredis.server.engine.memory.MemoryBudget;
+import io.miniredis.server.engine.memory.MemoryPurpose;
 import io.miniredis.server.engine.stats.CommandStats;
 import io.miniredis.server.engine.stats.ServerStats;
 import io.miniredis.server.engine.tracking.ClientSideCaching;
@@ -84,9 +85,10 @@ public final class LoadSampler {
   }
 
   private void sizeHeap(HeapSizer sizer) {
-    long spare = memory.spareArrays().tick(memory.room() / ROOM_PER_SPARE_BYTE);
+    long spare =
+        memory.spareArrays().tick(memory.room(MemoryPurpose.WORKING) / ROOM_PER_SPARE_BYTE);
     if (!loading.isOn()) { // the account lacks a value that is being decoded
-      long working = memory.hardLimit() - memory.room() - memory.stored();
+      long working = memory.hardLimit() - memory.room(MemoryPurpose.WORKING) - memory.stored();
       sizer.update(memory.stored() + databases.gapBytes() + spare, memory.objects(), working);
     }
   }

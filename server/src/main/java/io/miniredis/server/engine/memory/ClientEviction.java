@@ -93,7 +93,7 @@ public final class ClientEviction {
       evict(Limit.DIRECT_MEMORY, outside - memory.relayed());
     }
     if (areToBlame(clients)) {
-      long beyond = memory.overdraft(Watermark.EVICT_CLIENTS);
+      long beyond = -memory.room(MemoryPurpose.CLIENT_BUFFERS);
       if (beyond > 0) {
         evict(Limit.HEAP, clients - memory.unread() - beyond);
       }
@@ -112,7 +112,7 @@ public final class ClientEviction {
         && bytes < MemoryBudget.LARGE
         && !session.closing()
         && areToBlame(memory.clients())
-        && memory.overdraft(Watermark.REFUSE_OUTPUT) > 0) {
+        && memory.room(MemoryPurpose.GROWING_BUFFERS) < 0) {
       close(session, Limit.HEAP);
     }
   }
@@ -122,7 +122,7 @@ public final class ClientEviction {
    * memory.
    */
   private boolean areToBlame(long clientBytes) {
-    return clientBytes > memory.level(Watermark.LOW);
+    return clientBytes > memory.leftBy(MemoryPurpose.SPARE);
   }
 
   /**
@@ -130,7 +130,7 @@ public final class ClientEviction {
    */
   public void tick() {
     enforceLimit();
-    ticksWithoutRoom = memory.room() < 0 ? ticksWithoutRoom + 1 : 0;
+    ticksWithoutRoom = memory.room(MemoryPurpose.WORKING) < 0 ? ticksWithoutRoom + 1 : 0;
     if (ticksWithoutRoom >= MAX_TICKS_WITHOUT_ROOM) {
       sessionRegistry.all().stream()
           .map(session ->
@@ -153,7 +153,7 @@ public final class ClientEviction {
             .filter(share -> share.bytes >= 1 << MIN_SIZE)
             .sorted(Comparator.comparingLong(Share::bytes).reversed())
             .toList();
-    long missing = -memory.room();
+    long missing = -memory.room(MemoryPurpose.WORKING);
     for (int i = 0; i < readers.size() && missing > 0; i++) {
       missing -= readers.get(i).bytes;
       close(readers.get(i).session, Limit.HEAP);

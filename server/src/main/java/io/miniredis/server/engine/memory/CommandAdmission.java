@@ -60,7 +60,7 @@ public final class CommandAdmission {
    *
    * @param nested whether a transaction or script runs it; as in Redis, these may exceed {@code
    *     maxmemory}, since no key can be evicted meanwhile
-   * @param usesReserve whether its data may use the {@linkplain Headroom#STEP margin above the
+   * @param usesReserve whether its data may use the {@linkplain MemoryPurpose#STEP margin above the
    *     memory limit}
    * @throws CommandError {@link CommandError#OUT_OF_HEAP}
    */
@@ -74,7 +74,7 @@ public final class CommandAdmission {
         admitGrowth();
       }
       if (isLarge(args)) {
-        MemoryUse use = usesReserve ? MemoryUse.RESERVE : MemoryUse.of(spec, nested);
+        MemoryPurpose use = usesReserve ? MemoryPurpose.LARGE_STEP : purposeOf(spec, nested);
         admitLarge(spec, args, nested, use);
       } else if (nested && spec.writes) {
         reserveEffects(args.bytes(), nested);
@@ -82,6 +82,19 @@ public final class CommandAdmission {
     } catch (CommandError e) {
       throw refused(e, 0);
     }
+  }
+
+  /**
+   * Classifies the memory that a command allocates; {@code nested} if a transaction or script runs
+   * it.
+   */
+  public static MemoryPurpose purposeOf(CommandSpec spec, boolean nested) {
+    if (!spec.grows) {
+      return MemoryPurpose.WORKING;
+    }
+    return spec.is(CommandFlag.DENYOOM) && !nested
+        ? MemoryPurpose.LARGE_WRITE
+        : MemoryPurpose.GROWTH;
   }
 
   /** Notes that the running command was refused the given bytes beyond its arguments. */
@@ -135,8 +148,8 @@ public final class CommandAdmission {
    * @throws CommandError {@link CommandError#OUT_OF_HEAP}
    */
   public void admitReplicated(long bytes) {
-    reservations.require(bytes, bytes, MemoryUse.REPLICATED);
-    reservations.reserve(bytes, MemoryUse.REPLICATED);
+    reservations.require(bytes, bytes, MemoryPurpose.REPLICATED);
+    reservations.reserve(bytes, MemoryPurpose.REPLICATED);
   }
 
   /**
@@ -149,27 +162,27 @@ public final class CommandAdmission {
     credit.renew();
     try {
       if (credit.isSpent()) {
-        reservations.require(0, 0, MemoryUse.GROWTH);
+        reservations.require(0, 0, MemoryPurpose.GROWTH);
       }
     } catch (CommandError e) {
       throw refused(e, 0);
     }
   }
 
-  private void admitLarge(CommandSpec spec, Arguments args, boolean nested, MemoryUse use) {
+  private void admitLarge(CommandSpec spec, Arguments args, boolean nested, MemoryPurpose use) {
     credit.requestRecount();
     if (spec.summarizes) {
       admitElement(args.length(1));
-      reservations.reserve((long) SUMMARY_BYTES * args.argc(), MemoryUse.WORKING);
+      reservations.reserve((long) SUMMARY_BYTES * args.argc(), MemoryPurpose.WORKING);
     } else if (spec.grows) {
       long stored = storedBytes(spec, args);
       try {
         reservations.require( // all at once, for eviction
             stored,
             stored + effectCopies(conditions) * args.bytes(),
-            stored < MemoryBudget.LARGE ? MemoryUse.WORKING : use);
+            stored < MemoryBudget.LARGE ? MemoryPurpose.WORKING : use);
       } catch (CommandError refusal) {
-        if (!spec.reservesMore || use != MemoryUse.DATA || !eviction.isOn()) {
+        if (!spec.reservesMore || use != MemoryPurpose.LARGE_WRITE || !eviction.isOn()) {
           throw refusal;
         }
         postponed = new MemoryNeed(stored, 0, args.bytes());
@@ -181,7 +194,7 @@ public final class CommandAdmission {
     } else if (!spec.writes || spec.is(CommandFlag.BLOCKING)) {
       reservations.reserve(
           args.bytes(),
-          MemoryUse.WORKING); // for a message, a name, or the copy of a waiting command
+          MemoryPurpose.WORKING); // for a message, a name, or the copy of a waiting command
     }
     if (spec.writes && conditions.has(ServerConditions.LOGGED)) {
       reserveEffects(args.bytes(), nested);
@@ -236,14 +249,14 @@ public final class CommandAdmission {
    * @param use of the stored bytes
    * @throws CommandError {@link CommandError#OUT_OF_HEAP}
    */
-  public void reserve(MemoryUse use, long stored, long working, long logged) {
+  public void reserve(MemoryPurpose use, long stored, long working, long logged) {
     MemoryNeed arguments = postponed;
-    if (arguments != null && use != MemoryUse.REPLICATED) {
+    if (arguments != null && use != MemoryPurpose.REPLICATED) {
       postponed = null;
       reserve(use, stored + arguments.stored(), working, Math.max(logged, arguments.logged()));
       return;
     }
-    boolean logsMuch = use != MemoryUse.REPLICATED && logged > 0 && logsMuch(logged);
+    boolean logsMuch = use != MemoryPurpose.REPLICATED && logged > 0 && logsMuch(logged);
     try {
       reservations.reserve(stored, use, working, logsMuch ? roomToLog(logged, false) : 0);
     } catch (CommandError e) {
@@ -263,11 +276,12 @@ public final class CommandAdmission {
    * @param whole measures the need; null if that is not possible, or not worth an eviction
    * @throws CommandError {@link CommandError#OUT_OF_HEAP}
    */
-  public void extend(MemoryUse use, long bytes, long before, @Nullable Supplier<MemoryNeed> whole) {
+  public void extend(
+      MemoryPurpose use, long bytes, long before, @Nullable Supplier<MemoryNeed> whole) {
     try {
       reservations.extend(bytes, use);
     } catch (CommandError refusal) {
-      if (whole != null && use != MemoryUse.REPLICATED) {
+      if (whole != null && use != MemoryPurpose.REPLICATED) {
         require(whole.get(), use, before);
       }
       waits.forbidEviction();
@@ -286,9 +300,9 @@ public final class CommandAdmission {
    *
    * @throws CommandError {@link CommandError#OUT_OF_HEAP}
    */
-  public void keep(MemoryUse use, long bytes) {
+  public void keep(MemoryPurpose use, long bytes) {
     MemoryNeed arguments = postponed;
-    if (arguments != null && use != MemoryUse.REPLICATED) {
+    if (arguments != null && use != MemoryPurpose.REPLICATED) {
       long built = Math.max(0, bytes);
       require(new MemoryNeed(built + arguments.stored(), 0, arguments.logged()), use, built);
       reserve(use, 0, 0, 0);
@@ -301,13 +315,13 @@ public final class CommandAdmission {
   }
 
   /** Throws an OOM error unless a need fits, of which some bytes are reserved already. */
-  private void require(MemoryNeed need, MemoryUse use, long reserved) {
+  private void require(MemoryNeed need, MemoryPurpose use, long reserved) {
     try {
       long stored = reservations.footprint(need.stored());
       long toLog =
           need.logged() > 0 && logsMuch(need.logged()) ? roomToLog(need.logged(), false) : 0;
       long total = stored + reservations.footprint(need.working()) + toLog;
-      reservations.require(stored, total - reserved, stored > 0 ? use : MemoryUse.WORKING);
+      reservations.require(stored, total - reserved, stored > 0 ? use : MemoryPurpose.WORKING);
     } catch (CommandError e) {
       throw refused(e, need);
     }
@@ -316,7 +330,7 @@ public final class CommandAdmission {
   /** Makes room to log a command as it is, or throws an OOM error. */
   private void reserveEffects(long bytes, boolean nested) {
     if (logsMuch(bytes)) {
-      reservations.require(0, roomToLog(bytes, nested), MemoryUse.WORKING);
+      reservations.require(0, roomToLog(bytes, nested), MemoryPurpose.WORKING);
       changeLog.unit().ensureRoom(bytes + EFFECT_BYTES);
     }
   }
@@ -356,7 +370,7 @@ public final class CommandAdmission {
    * @throws CommandError {@link CommandError#OUT_OF_HEAP}
    */
   public void admitClientState(long bytes) {
-    if ((credit.isSpent() || bytes >= ADMITTED) && budget.roomAbove(Watermark.MIN) < bytes) {
+    if ((credit.isSpent() || bytes >= ADMITTED) && budget.room(MemoryPurpose.DEFERRABLE) < bytes) {
       throw waits.refusal(0, 0);
     }
   }
@@ -371,7 +385,7 @@ public final class CommandAdmission {
     if (isLarge(args)
         && budget.maxmemory() > 0
         && !budget.isCache()
-        && args.bytes() > -budget.excess()) {
+        && args.bytes() > budget.room(MemoryPurpose.DATA)) {
       throw CommandError.of(budget.excessError());
     }
   }
@@ -393,8 +407,10 @@ public final class CommandAdmission {
         args.bytes()
             + stored
             + logged
-            - (bytes < ADMITTED ? budget.room() : budget.roomAbove(Watermark.MIN));
-    long beyondGrowth = spec.grows ? budget.stored() + stored - budget.limits().growth() : 0;
+            - (bytes < ADMITTED
+                ? budget.room(MemoryPurpose.WORKING)
+                : budget.room(MemoryPurpose.DEFERRABLE));
+    long beyondGrowth = spec.grows ? stored - budget.room(MemoryPurpose.GROWTH) : 0;
     if (beyondGrowth > 0) {
       long needed = eviction.neededBy(beyondGrowth, missing, bytes);
       if (!eviction.free(needed, 0, new OwnKeys().named(spec, args))) {
@@ -410,7 +426,7 @@ public final class CommandAdmission {
    * may be locked.
    */
   public void evictForScript(CommandSpec spec, Arguments args) {
-    long missing = budget.stored() + args.bytes() - budget.heapLimit();
+    long missing = args.bytes() - budget.room(MemoryPurpose.LARGE_WRITE);
     if (missing > 0) {
       eviction.free(missing, 0, new OwnKeys().named(spec, args));
     }
@@ -431,7 +447,7 @@ public final class CommandAdmission {
     }
     credit.requestRecount();
     return replied + unwritten < budget.limits().largestCopy()
-        && budget.roomAbove(Watermark.MIN) >= unwritten + 3 * (stored + logged)
-        && (stored == 0 || budget.stored() + stored < budget.limits().growth());
+        && budget.room(MemoryPurpose.DEFERRABLE) >= unwritten + 3 * (stored + logged)
+        && (stored == 0 || stored < budget.room(MemoryPurpose.GROWTH));
   }
 }

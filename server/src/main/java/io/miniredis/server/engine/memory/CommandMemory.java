@@ -11,7 +11,7 @@ public final class CommandMemory {
   private final MemoryBudget budget;
   private final MemoryCredit credit;
   private final MemoryWaits waits;
-  private final HeapLease lease; // for large allocations of the running command
+  private final MemoryReservation lease; // for large allocations of the running command
   private long reservedForData; // the part of it that will be stored
   private volatile byte[] probe = {}; // a field, so that the compiler keeps the allocation
 
@@ -19,7 +19,7 @@ public final class CommandMemory {
     this.budget = budget;
     this.credit = credit;
     this.waits = waits;
-    lease = new HeapLease(budget);
+    lease = budget.open(MemoryPurpose.WORKING);
   }
 
   /**
@@ -28,7 +28,7 @@ public final class CommandMemory {
    *
    * @throws CommandError {@link CommandError#OUT_OF_HEAP}
    */
-  void reserve(long bytes, MemoryUse use) {
+  void reserve(long bytes, MemoryPurpose use) {
     reserve(bytes, use, 0, 0);
   }
 
@@ -39,21 +39,21 @@ public final class CommandMemory {
    * @param spare the room that must be left
    * @throws CommandError {@link CommandError#OUT_OF_HEAP}
    */
-  void reserve(long bytes, MemoryUse use, long working, long spare) {
+  void reserve(long bytes, MemoryPurpose use, long working, long spare) {
     if (bytes > MemoryCredit.LARGE || working > MemoryCredit.LARGE) {
       credit.requestRecount();
     }
     long forUse = footprint(bytes);
     long taken = forUse + footprint(working);
     if (taken + spare > 0) {
-      long forData = use == MemoryUse.WORKING ? 0 : forUse;
+      long forData = use == MemoryPurpose.WORKING ? 0 : forUse;
       requireDisk(forData > 0 ? bytes : 0, use);
       takeChecked(taken, forData, use, spare);
     }
   }
 
   /** Reserves exactly this much working memory, for a result that grows. */
-  void extend(long bytes, MemoryUse use) {
+  void extend(long bytes, MemoryPurpose use) {
     credit.requestRecount();
     takeChecked(Math.min(bytes, budget.hardLimit()), 0, use, 0);
   }
@@ -61,7 +61,7 @@ public final class CommandMemory {
   /**
    * Counts memory that the command has allocated as data, and checks it against the use's limit.
    */
-  void keep(long bytes, MemoryUse use) {
+  void keep(long bytes, MemoryPurpose use) {
     if (bytes > MemoryCredit.LARGE) {
       credit.requestRecount();
     }
@@ -76,16 +76,17 @@ public final class CommandMemory {
     return bytes < MemoryBudget.LARGE ? 0 : HeapSize.ofContent(Math.min(bytes, budget.hardLimit()));
   }
 
-  private void requireDisk(long bytes, MemoryUse use) {
-    if (bytes > 0 && use != MemoryUse.REPLICATED) {
+  private void requireDisk(long bytes, MemoryPurpose use) {
+    if (bytes > 0 && use != MemoryPurpose.REPLICATED) {
       budget.disk().require(bytes);
     }
   }
 
-  private void takeChecked(long bytes, long forData, MemoryUse use, long spare) {
+  private void takeChecked(long bytes, long forData, MemoryPurpose use, long spare) {
     take(bytes, forData); // first, so that two loops do not get the same room
     try {
-      require(0, spare, forData > 0 || use == MemoryUse.REPLICATED ? use : MemoryUse.WORKING);
+      require(
+          0, spare, forData > 0 || use == MemoryPurpose.REPLICATED ? use : MemoryPurpose.WORKING);
       probe(bytes);
     } catch (CommandError | OutOfMemoryError e) {
       take(-bytes, -forData);
@@ -107,8 +108,8 @@ public final class CommandMemory {
   }
 
   private void take(long bytes, long forData) {
-    lease.add(bytes);
-    budget.takenForData.addAndGet(forData);
+    lease.grow(bytes);
+    budget.reservedForData.addAndGet(forData);
     reservedForData += forData;
   }
 
@@ -118,31 +119,21 @@ public final class CommandMemory {
    * @param stored the bytes that will be stored
    * @param total those and the working memory that they need
    */
-  void require(long stored, long total, MemoryUse use) {
+  void require(long stored, long total, MemoryPurpose use) {
     long data = 0;
-    if (use != MemoryUse.WORKING) {
-      data = budget.stored() + budget.takenForData.get() + stored - limitOf(use);
+    if (use != MemoryPurpose.WORKING) {
+      data = budget.reservedForData.get() + stored - budget.room(use);
     }
-    if (data > 0 || !hasRoom(total, use)) {
-      throw waits.refusal(data, total - budget.room());
+    if (data > 0 || !makeRoom(total, use)) {
+      throw waits.refusal(data, total - budget.room(MemoryPurpose.WORKING));
     }
   }
 
   /** A replicated write cannot wait for the buffers of others, so it ignores them. */
-  private boolean hasRoom(long bytes, MemoryUse use) {
-    return use == MemoryUse.REPLICATED
-        ? lease.bytes() + bytes <= budget.roomAtRest()
-        : budget.makeRoom(bytes);
-  }
-
-  private long limitOf(MemoryUse use) {
-    if (use == MemoryUse.REPLICATED) {
-      return budget.limits().replicated();
-    }
-    if (use == MemoryUse.RESERVE) {
-      return budget.limits().data() + budget.limits().reserve();
-    }
-    return use == MemoryUse.DATA ? budget.limits().data() : budget.limits().growth();
+  private boolean makeRoom(long bytes, MemoryPurpose use) {
+    return use == MemoryPurpose.REPLICATED
+        ? lease.bytes() + bytes <= budget.room(MemoryPurpose.AT_REST)
+        : budget.reclaim(bytes);
   }
 
   /** The bytes that are reserved now. */

@@ -26,8 +26,8 @@ public final class DiskQuota {
    * @param bytes how much the log, or the data, may grow before writes wait for the next grant
    * @param largest the size of the largest write for which it is worth waiting
    * @param isFull whether writes that add data are refused
-   * @param hasReserve whether those that {@linkplain Headroom#STEP may use the reserve} still run
-   *     then
+   * @param hasReserve whether those that {@linkplain MemoryPurpose#STEP may use the reserve} still
+   *     run then
    */
   public record Grant(long bytes, long largest, boolean isFull, boolean hasReserve) {
     /** A grant that limits no sizes. */

@@ -34,7 +34,7 @@ public record HeapLimits(
 
   // In units of the working memory:
   private static final double DATA = 3; // in a small heap, and in an embedded server
-  private static final double GROWTH = (double) MemoryShare.DATA_GROWTH.parts / MemoryShare.WHOLE;
+  private static final double GROWTH = (double) MemoryPurpose.GROWTH.ceiling / MemoryPurpose.WHOLE;
   private static final double COPY = 1.2;
 
   // The working memory of a large heap:
@@ -175,21 +175,9 @@ public record HeapLimits(
     return (int) Math.min(cores, Math.max(2, hard / BYTES_PER_WORKER));
   }
 
-  /**
-   * Returns the bytes by which running queue jobs may exceed the {@link #data} limit to enqueue
-   * further jobs. It is half the distance to {@link #growth}, at which workers could no longer take
-   * jobs.
-   */
-  public long reserve() {
-    return (growth - data) / 2;
-  }
-
-  /**
-   * The most data that a replica accepts from its master, in bytes. It is above the limit of a
-   * master with the same heap, but low enough to be loaded again after a restart.
-   */
-  public long replicated() {
-    return growth + (hard - growth) / 4;
+  /** The bytes up to which a purpose may fill the heap. */
+  public long ceiling(MemoryPurpose purpose) {
+    return data + (hard - data) * purpose.ceiling / MemoryPurpose.WHOLE;
   }
 
   /**

@@ -9,9 +9,9 @@ import java.util.concurrent.TimeUnit;
  * to run them. Such a command cannot wait in {@link MemoryWaits}, since it has not been read. It
  * waits in the {@link InputQueue}, by the same rules. See {@link MemoryLimiter}.
  *
- * <p>Above {@link Watermark#LOW}, every buffer is granted at once. Below it, commands take turns. A
- * command waits for the room to run as long as others hold it, and then settles for the room to be
- * read: that suffices for one that stores nothing.
+ * <p>While {@link MemoryPurpose#SPARE} has room, every buffer is granted at once. Beyond it,
+ * commands take turns. A command waits for the room to run as long as others hold it, and then
+ * settles for the room to be read: that suffices for one that stores nothing.
  */
 public final class InputBufferLimiter {
   /** The answer to a connection that needs a larger buffer for its input. */
@@ -57,7 +57,7 @@ public final class InputBufferLimiter {
    * has pipelined.
    */
   public boolean admitsBacklog(long bytes) {
-    return !queue.hasWaiters() && budget.roomAbove(Watermark.MIN) >= bytesToRun(bytes);
+    return !queue.hasWaiters() && budget.room(MemoryPurpose.DEFERRABLE) >= bytesToRun(bytes);
   }
 
   /**
@@ -92,7 +92,7 @@ public final class InputBufferLimiter {
     if (!ticket.isFirst()) {
       return true;
     }
-    if (budget.roomAbove(Watermark.LOW) >= toRun) {
+    if (budget.room(MemoryPurpose.SPARE) >= toRun) {
       return false;
     }
     if (ticket.followsWithin(TURN_NANOS, now)) {
@@ -102,8 +102,8 @@ public final class InputBufferLimiter {
       reclaim(toRun, own);
     }
     long notWaiting = ticket.waits() ? 0 : own; // the buffers of waiters never count as others'
-    return budget.othersWillFree(toRun - budget.room(), notWaiting)
-        || budget.othersWillFree(bytes - budget.room(), notWaiting);
+    return budget.othersWillFree(toRun - budget.room(MemoryPurpose.WORKING), notWaiting)
+        || budget.othersWillFree(bytes - budget.room(MemoryPurpose.WORKING), notWaiting);
   }
 
   /**
@@ -111,8 +111,9 @@ public final class InputBufferLimiter {
    * commands of clients that have stopped sending.
    */
   private void reclaim(long toRun, long own) {
-    eviction.freeSpare(Math.min(toRun - budget.roomAbove(Watermark.MIN), budget.heldByOthers(own)));
-    if (budget.room() < toRun) {
+    eviction.freeSpare(
+        Math.min(toRun - budget.room(MemoryPurpose.DEFERRABLE), budget.heldByOthers(own)));
+    if (budget.room(MemoryPurpose.WORKING) < toRun) {
       queue.checkProgress();
     }
   }
@@ -124,10 +125,10 @@ public final class InputBufferLimiter {
    * @param own the current size of the client's buffers
    */
   private boolean makeRoomToRead(long bytes, long own) {
-    long missing = bytes - budget.room();
+    long missing = bytes - budget.room(MemoryPurpose.WORKING);
     return missing <= 0
         || (bytesToRun(bytes) <= budget.hardLimit()
-            && (budget.makeRoom(bytes) || eviction.freeWorking(missing, own, null)));
+            && (budget.reclaim(bytes) || eviction.freeWorking(missing, own, null)));
   }
 
   /**
@@ -140,8 +141,8 @@ public final class InputBufferLimiter {
 
   /**
    * Returns whether one more command may wait, after evicting keys if allowed. Waiting commands
-   * keep what they have read so far, and must leave enough room ({@link Watermark#LOW}) for earlier
-   * commands to finish.
+   * keep what they have read so far, and must leave enough room ({@link MemoryPurpose#SPARE}) for
+   * earlier commands to finish.
    */
   private boolean makeRoomToWait(long own) {
     if (!queue.hasWaiters()) {
@@ -152,7 +153,7 @@ public final class InputBufferLimiter {
   }
 
   private long missingToWait(long own) {
-    long forWaiters = budget.hardLimit() - budget.stored() - budget.level(Watermark.LOW);
-    return Math.max(queue.waitingBytes() + own - forWaiters, -budget.room());
+    long forWaiters = budget.limits().ceiling(MemoryPurpose.SPARE) - budget.stored();
+    return Math.max(queue.waitingBytes() + own - forWaiters, -budget.room(MemoryPurpose.WORKING));
   }
 }

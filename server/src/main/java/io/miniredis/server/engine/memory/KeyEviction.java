@@ -67,7 +67,7 @@ public final class KeyEviction {
    */
   Result run() {
     Result result = Result.DONE;
-    if (budget.excess() > 0 && isAllowed()) {
+    if (budget.room(MemoryPurpose.DATA) < 0 && isAllowed()) {
       result = budget.maxmemory() == 0 ? refuse() : evict();
     }
     stats.evictionEnded(result == Result.DONE, clock.nanos());
@@ -181,7 +181,7 @@ public final class KeyEviction {
       if (one != Result.DONE) {
         return one;
       }
-      if (budget.excess() <= 0) {
+      if (budget.room(MemoryPurpose.DATA) >= 0) {
         return Result.DONE;
       }
       if (evicted % KEYS_PER_CLOCK_CHECK == 0 && clock.nanos() - start > allowed) {

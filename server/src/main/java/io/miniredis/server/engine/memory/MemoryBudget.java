@@ -40,7 +40,7 @@ import org.slf4j.LoggerFactory;
  *       for the hard limit alone.
  * </ul>
  *
- * <p>The {@link #room} is what all of them leave below the hard limit. The <em>working memory</em>
+ * <p>The <em>room</em> is what all of them leave below the hard limit. The <em>working memory</em>
  * is the distance from the data limit to the hard limit: the room of a full server at rest.
  *
  * <p><b>Three kinds of holders.</b> Each has its own reason why it cannot exhaust the heap:
@@ -49,16 +49,15 @@ import org.slf4j.LoggerFactory;
  *   <li>What can be refused is <em>reserved</em> before it is allocated: large input, values,
  *       replies and copies. Reservations come from the same room, so together they end at the hard
  *       limit. {@link MemoryLimiter} follows a command through these steps.
- *   <li>What cannot be refused, since its write has run, has a {@link MemoryShare}. The shares add
- *       up to the working memory, so they fit even if the server is full and all owners need theirs
- *       at once. Some owners borrow beyond their share, but only from the room.
+ *   <li>What cannot be refused, since its write has run, has a share. The shares add up to the
+ *       working memory, so they fit even if the server is full and all owners need theirs at once.
  *   <li>Small buffers of clients are counted after their allocation, since a reservation for each
  *       would cost too much. Thousands of them can overdraw the account, and so can an owner that
- *       claims its share while commands use it. The negative {@link Watermark}s bound that.
+ *       claims its share while commands use it. The ceilings above the hard limit bound that.
  * </ol>
  *
- * <p>Only this class knows the size of the working memory. A new holder reserves, or gets a row in
- * {@link MemoryShare} at the expense of the others.
+ * <p>A new holder {@linkplain #open opens} a reservation, or gets a share in {@link MemoryPurpose}
+ * at the expense of the others.
  *
  * <p><b>Threads.</b> The sums are read without a lock. While there is a {@code maxmemory}, a shard
  * is counted again, under its lock, after every command that had it locked, and in every tick. So
@@ -89,8 +88,8 @@ public final class MemoryBudget {
   private volatile MaxmemoryPolicy policy = MaxmemoryPolicy.NOEVICTION;
   private final List<LongSupplier> parts = new CopyOnWriteArrayList<>();
   private final List<LongSupplier> workingParts = new CopyOnWriteArrayList<>();
-  private final AtomicLong taken = new AtomicLong(); // reserved, and not counted yet
-  final AtomicLong takenForData = new AtomicLong(); // the part of it that will be stored
+  final AtomicLong reserved = new AtomicLong(); // by all reservations
+  final AtomicLong reservedForData = new AtomicLong(); // the part of it that will be stored
   private final InputQueue inputQueue = new InputQueue();
   private final AtomicLong relayed = new AtomicLong();
   private @Nullable SnapshotLimiter snapshots; // set before any command runs
@@ -123,7 +122,7 @@ public final class MemoryBudget {
   }
 
   /** The number of event loops. */
-  int loops() {
+  public int loops() {
     return loops.size();
   }
 
@@ -188,7 +187,7 @@ public final class MemoryBudget {
   }
 
   /**
-   * Registers the pub/sub subscriptions, so that all of their memory counts toward {@link #excess}.
+   * Registers the pub/sub subscriptions, so that all of their memory counts toward maxmemory.
    * Unlike client buffers, they are not temporary.
    */
   public void includeSubscriptions(PubSub pubsub) {
@@ -226,60 +225,117 @@ public final class MemoryBudget {
     return heapSizer == null ? 0 : TimeUnit.NANOSECONDS.toMillis(heapSizer.pacedNanos());
   }
 
-  /** The bytes that a component is guaranteed, however full the heap is. */
-  public long share(MemoryShare share) {
-    return partsOfWorkingMemory(share.parts);
-  }
+  // ---- who may take how much
 
-  /** A component's guaranteed bytes, divided evenly among the event loops. */
-  public long sharePerLoop(MemoryShare share) {
-    return share(share) / loops.size();
+  /** Opens an empty reservation of working memory. */
+  public MemoryReservation open(MemoryPurpose purpose) {
+    return new MemoryReservation(this, purpose);
   }
 
   /**
-   * Returns how many bytes a component must free: what it holds beyond its guaranteed share and
-   * cannot borrow from free heap. Never negative.
+   * Returns the bytes that a purpose may still take; negative beyond its ceiling. Asking changes
+   * nothing, and takes no lock.
+   */
+  public long room(MemoryPurpose purpose) {
+    return switch (purpose.measure) {
+      case LIMIT -> roomBelowLimit(purpose);
+      case STORED -> limits.ceiling(purpose) - stored();
+      case ALL -> {
+        long room = limits.ceiling(purpose) - stored() - heldByOthers(0);
+        yield purpose == MemoryPurpose.BACKGROUND ? room / 2 : room;
+      }
+      case UNBORROWED -> limits.ceiling(purpose) - stored() - heldByOthers(borrowed.workingBytes());
+      case NONE -> Long.MIN_VALUE / 2;
+    };
+  }
+
+  private long roomBelowLimit(MemoryPurpose purpose) {
+    long buffers = maxmemory() / 4;
+    return switch (purpose) {
+      case EXPENDABLE -> -excess(buffers) - limit() / 8;
+      case OPTIONAL -> isCache() ? Long.MAX_VALUE : room(MemoryPurpose.EXPENDABLE);
+      case STEP -> disk.hasReserveLeft() ? reserve() - 1 - excess(buffers) : -1;
+      case STEP_WITHOUT_BUFFERS -> disk.hasReserveLeft() ? reserve() - 1 - excess(0) : -1;
+      case FLOW -> reserve() - excess(reserve()) + evictable();
+      case FLOW_WITHOUT_BUFFERS -> reserve() - excess(0) + evictable();
+      default -> -excess(buffers);
+    };
+  }
+
+  /**
+   * The bytes that are used beyond {@code maxmemory} or {@link #heapLimit}; negative below both.
+   * Subscriptions count in full.
+   *
+   * @param maxBuffers up to which the buffers of clients count, so that a burst of large values
+   *     neither empties a cache nor fills an empty server
+   */
+  private long excess(long maxBuffers) {
+    long stored = besideKeys();
+    long objects = stored;
+    for (Shard shard : shards) { // one pass, since a cache asks before each write
+      stored += shard.counted();
+      objects += shard.countedObjects();
+    }
+    long beyondHeap = -limits.roomForData(stored, objects);
+    long max = maxmemory();
+    if (max == 0) {
+      return beyondHeap;
+    }
+    long lasting = pubsub == null ? 0 : pubsub.subscriptionBytes();
+    long buffers = Math.min(Math.max(0, buffered() - lasting), maxBuffers);
+    return Math.max(beyondHeap, stored + lasting + buffers - max);
+  }
+
+  private long reserve() {
+    return Math.min(limit() / 16, limits.ceiling(MemoryPurpose.STEP) - limits.data());
+  }
+
+  private long evictable() {
+    long bytes = 0;
+    for (int i = 0; i < shards.length && isCache(); i++) {
+      bytes += shards[i].evictableBytes(policy.isVolatile());
+    }
+    return bytes;
+  }
+
+  /** The bytes that the owner of a share may hold, however full the heap is. */
+  public long share(MemoryPurpose owner) {
+    HeapLimits now = limits;
+    return (now.hard() - now.data()) / MemoryPurpose.WHOLE * owner.share;
+  }
+
+  /**
+   * Returns how many bytes the owner of a share must free, since it holds them beyond both its
+   * share and its ceiling. Never negative.
    *
    * @param held the bytes that it holds now, which are already counted as used
    */
-  public long surplus(MemoryShare share, long held) {
-    long beyond = held - share(share);
-    if (beyond > 0 && share.borrowsDownTo != null) {
-      beyond = Math.min(beyond, -roomAbove(share.borrowsDownTo));
-    }
-    return Math.max(0, beyond);
+  public long surplus(MemoryPurpose owner, long held) {
+    long beyond = held - share(owner);
+    return beyond <= 0 ? 0 : Math.clamp(-room(owner), 0, beyond);
   }
 
-  /** By how many bytes the free memory exceeds a watermark; negative if it is below. */
-  public long roomAbove(Watermark mark) {
-    return room() - level(mark);
-  }
-
-  /** Converts a watermark to bytes of free memory. */
-  long level(Watermark mark) {
-    return partsOfWorkingMemory(mark.parts);
-  }
-
-  private long partsOfWorkingMemory(int parts) {
+  /** The bytes between a ceiling and the hard limit; negative if it lies above. */
+  long leftBy(MemoryPurpose purpose) {
     HeapLimits now = limits;
-    return (now.hard() - now.data()) / MemoryShare.WHOLE * parts;
+    return now.hard() - now.ceiling(purpose);
   }
 
   /**
-   * Returns how many bytes clients must free to bring free memory back up to a watermark. Stored
-   * arrays that replies send without copying are excluded, since they may also be counted as data.
+   * Makes room for an allocation of working memory, at worst by aborting a snapshot. Returns
+   * whether it fits; small ones always do.
    */
-  public long overdraft(Watermark mark) {
-    return -roomAbove(mark) - borrowed.workingBytes();
+  public boolean makeRoom(long bytes) {
+    return bytes < LARGE || reclaim(bytes);
   }
 
-  /**
-   * Returns whether this many bytes are free below the hard limit, after aborting a running
-   * snapshot if that frees enough.
-   */
-  boolean makeRoom(long bytes) {
-    long missing = bytes - room();
-    return missing <= 0 || (snapshots != null && snapshots.yieldTo(missing) && room() >= bytes);
+  /** As {@link #makeRoom}, also for small allocations. */
+  boolean reclaim(long bytes) {
+    long missing = bytes - room(MemoryPurpose.WORKING);
+    return missing <= 0
+        || (snapshots != null
+            && snapshots.yieldTo(missing)
+            && room(MemoryPurpose.WORKING) >= bytes);
   }
 
   /**
@@ -287,7 +343,7 @@ public final class MemoryBudget {
    * {@code own}.
    */
   long heldByOthers(long own) {
-    long bytes = taken.get() + buffered() - unread() - own;
+    long bytes = reserved.get() + buffered() - unread() - own;
     for (int i = 0; i < workingParts.size(); i++) {
       bytes += workingParts.get(i).getAsLong();
     }
@@ -362,28 +418,17 @@ public final class MemoryBudget {
     return limits.dataWith(objects());
   }
 
-  /**
-   * How many more bytes of plain strings fit. Collections may fit less, since the garbage collector
-   * needs spare room for their objects.
-   */
-  public long roomForArrays() {
-    return (isLimitedByMaxmemory() ? maxmemory() : currentHeapLimit()) - stored();
+  /** The lower one of {@code maxmemory} and the {@link #currentHeapLimit}. */
+  public long currentLimit() {
+    return isLimitedByMaxmemory() ? maxmemory() : currentHeapLimit();
   }
 
   /**
-   * Estimates how much this many bytes of new data would raise the {@link #excess}, if they had the
+   * Estimates how much this many bytes of new data would take of the room for data, if they had the
    * same mix of objects and arrays as the stored data.
    */
   public long asObjects(long bytes) {
     return limits.asObjects(bytes, (double) objects() / stored());
-  }
-
-  /**
-   * The free bytes below the hard limit if only stored data counts, without buffers and temporary
-   * copies.
-   */
-  public long roomAtRest() {
-    return limits.hard() - stored();
   }
 
   /** The bytes of the heap that data and working memory may take together. */
@@ -397,69 +442,6 @@ public final class MemoryBudget {
   }
 
   /**
-   * The bytes that are used beyond {@code maxmemory} or {@link #heapLimit}; negative below both.
-   * Buffers of clients count up to a quarter of {@code maxmemory}, so that a burst of large values
-   * neither empties a cache nor fills an empty server. Subscriptions count in full.
-   */
-  public long excess() {
-    return excess(maxmemory() / 4);
-  }
-
-  private long excess(long maxBuffers) {
-    long stored = besideKeys();
-    long objects = stored;
-    for (Shard shard : shards) { // one pass, since a cache asks before each write
-      stored += shard.counted();
-      objects += shard.countedObjects();
-    }
-    long beyondHeap = -limits.roomForData(stored, objects);
-    long max = maxmemory();
-    if (max == 0) {
-      return beyondHeap;
-    }
-    long lasting = pubsub == null ? 0 : pubsub.subscriptionBytes();
-    long buffers = Math.min(Math.max(0, buffered() - lasting), maxBuffers);
-    return Math.max(beyondHeap, stored + lasting + buffers - max);
-  }
-
-  /**
-   * The bytes for which a full server still accepts the writes that running jobs need to finish;
-   * negative if there are none. These may exceed the memory limit by a margin, the
-   * <em>reserve</em>: {@link HeapLimits#reserve}, but at most a sixteenth of the limit. The {@link
-   * DiskQuota} has a similar margin.
-   */
-  public long reserveLeft(boolean countsBuffers) {
-    return disk.hasReserveLeft() ? reserve() - 1 - (countsBuffers ? excess() : excess(0)) : -1;
-  }
-
-  private long reserve() {
-    return Math.min(limit() / 16, limits.reserve());
-  }
-
-  /**
-   * Returns the bytes that can be stored until the {@linkplain #reserveLeft reserve} is used up,
-   * counting evictable keys as free; negative beyond that. Client buffers count only up to the size
-   * of the reserve. Otherwise, clients that keep retrying a refused write would block each other
-   * with their buffers.
-   */
-  public long available() {
-    return available(reserve());
-  }
-
-  /** The bytes of data that can still be stored, ignoring the buffers of clients. */
-  long availableWithoutBuffers() {
-    return available(0);
-  }
-
-  private long available(long maxBuffers) {
-    long bytes = reserve() - excess(maxBuffers);
-    for (int i = 0; i < shards.length && isCache(); i++) {
-      bytes += shards[i].evictableBytes(policy.isVolatile());
-    }
-    return bytes;
-  }
-
-  /**
    * Returns a conservative limit for the data, in bytes: what the heap can hold of the types with
    * the most garbage collection overhead, or {@code maxmemory} if that is set and lower.
    */
@@ -470,8 +452,8 @@ public final class MemoryBudget {
   }
 
   /**
-   * The error line for a command with the flag {@code denyoom} while there is an {@link #excess},
-   * or the disks are full.
+   * The error line for a command with the flag {@code denyoom} while there is no room for data, or
+   * the disks are full.
    */
   public String excessError() {
     if (disk.isFull()) {
@@ -503,14 +485,6 @@ public final class MemoryBudget {
   /** The error line for {@link CommandError#OUT_OF_HEAP}. */
   public String outOfHeapError() {
     return error("not enough memory left for this command");
-  }
-
-  /**
-   * Whether the data exceeds {@link HeapLimits#growth}, so that even writes without {@code denyoom}
-   * must not add any.
-   */
-  public boolean isBeyondGrowth() {
-    return stored() > limits.growth();
   }
 
   /** Whether a reply is being sent from this array, so that its bytes must not change. */
@@ -606,11 +580,6 @@ public final class MemoryBudget {
     relayed.addAndGet(bytes);
   }
 
-  /** The bytes below {@link #hardLimit} that are neither used nor reserved; negative above it. */
-  public long room() {
-    return roomAtRest() - heldByOthers(0);
-  }
-
   /**
    * Whether {@code maxmemory-clients} is set. That limit counts copied replies, but not those sent
    * directly from stored values.
@@ -621,51 +590,7 @@ public final class MemoryBudget {
 
   /** Whether more memory is used than is free, so that a copy of all data would not fit. */
   public boolean isTight() {
-    return Math.min(room(), heapLimit() - stored()) < used();
-  }
-
-  /**
-   * Whether the server may buffer this many bytes of input from a client that is not reading its
-   * replies.
-   */
-  public boolean mayBufferStalledInput(long bytes) {
-    return bytes <= heapLimit() / 32 && !isTight();
-  }
-
-  /**
-   * Whether optional background work may allocate this many bytes without reserving them. It may
-   * use up to half of the free memory.
-   */
-  public boolean hasRoomInBackground(long bytes) {
-    return bytes <= room() / 2;
-  }
-
-  /** Whether the heap has room for an allocation; small ones always fit. */
-  public boolean hasRoom(long bytes) {
-    return bytes < LARGE || makeRoom(bytes);
-  }
-
-  /**
-   * Returns a meter that only checks: it throws if its total exceeds the free memory, but sets
-   * nothing aside. For short work outside a command.
-   */
-  public HeapMeter roomCheck() {
-    AtomicLong total = new AtomicLong();
-    return new HeapMeter(bytes -> {
-      if (!hasRoom(total.addAndGet(bytes))) {
-        throw CommandError.OUT_OF_HEAP;
-      }
-    });
-  }
-
-  /** Reserves bytes without checking the room, until they are {@linkplain #release released}. */
-  public void takeAnyway(long bytes) {
-    taken.addAndGet(bytes);
-  }
-
-  /** Releases reserved memory. */
-  void release(long bytes) {
-    taken.addAndGet(-bytes);
+    return Math.min(room(MemoryPurpose.WORKING), heapLimit() - stored()) < used();
   }
 
   /**

@@ -48,21 +48,19 @@ public final class MemoryCredit {
   }
 
   /**
-   * Returns the bytes that are left for a use; negative if there are none. Evicts nothing, so the
-   * caller may hold shard locks.
+   * As {@link MemoryBudget#room}, but answers from the credit where it can: of {@code DATA} and
+   * {@code STEP}, only the sign is exact. There is room for data while keys can be evicted, and
+   * none while the disks are full.
    */
-  public long room(Headroom use) {
-    return switch (use) {
-      case EXPENDABLE -> -budget.excess() - budget.limit() / 8;
-      case OPTIONAL -> eviction.isOn() ? Long.MAX_VALUE : room(Headroom.EXPENDABLE);
+  public long room(MemoryPurpose purpose) {
+    return switch (purpose) {
+      case OPTIONAL -> budget.room(eviction.isAllowed() ? purpose : MemoryPurpose.EXPENDABLE);
       case DATA -> roomForData();
       case STEP, STEP_WITHOUT_BUFFERS -> {
         long forData = roomForData();
-        yield forData >= 0 ? forData : budget.reserveLeft(use == Headroom.STEP);
+        yield forData >= 0 ? forData : budget.room(purpose);
       }
-      case FLOW -> budget.available();
-      case FLOW_WITHOUT_BUFFERS -> budget.availableWithoutBuffers();
-      case GROWTH -> budget.limits().growth() - budget.stored();
+      default -> budget.room(purpose);
     };
   }
 
@@ -73,7 +71,7 @@ public final class MemoryCredit {
     if (isAvailable()) {
       return credit; // without adding the budget up
     }
-    return eviction.isOn() ? Long.MAX_VALUE : -budget.excess();
+    return eviction.isOn() ? Long.MAX_VALUE : budget.room(MemoryPurpose.DATA);
   }
 
   /**
@@ -127,7 +125,7 @@ public final class MemoryCredit {
   void renew() {
     creditOf = budget.maxmemory();
     budget.disk().store(budget.stored());
-    long left = Math.min(-budget.excess(), budget.roomAbove(Watermark.MIN));
+    long left = Math.min(budget.room(MemoryPurpose.DATA), budget.room(MemoryPurpose.DEFERRABLE));
     credit = Math.min(Math.floorDiv(left, budget.loops()), MAX_CREDIT);
   }
 

@@ -25,11 +25,12 @@ public final class ReplyMemory implements ReplySizeLimit {
   private final long maxSize;
   private final ReplyWriter writer = new ReplyWriter(this);
   private List<byte[]> borrowed = new ArrayList<>();
-  private long reserved;
+  private MemoryReservation reserved;
 
   private ReplyMemory(MemoryLimiter limiter, int copies, long maxSize) {
     this.budget = limiter.budget();
     this.reservations = limiter.reservations();
+    this.reserved = budget.open(MemoryPurpose.WORKING);
     this.copies = copies;
     this.maxSize = Math.min(maxSize, budget.limits().largestCopy());
   }
@@ -62,21 +63,21 @@ public final class ReplyMemory implements ReplySizeLimit {
   public long grow(long size, boolean mayRefuse) {
     if (size <= MemoryBudget.LARGE) {
       // A script's copies are made in vain if they overdraw, and each may cost a full collection.
-      boolean lacksRoom = isOverdrawn() || (copies > 1 && budget.room() < size * copies);
+      boolean lacksRoom =
+          isOverdrawn() || (copies > 1 && budget.room(MemoryPurpose.WORKING) < size * copies);
       return mayRefuse && lacksRoom ? size - 1 : MemoryBudget.LARGE;
     }
     long wanted = size + MemoryBudget.LARGE;
-    long more = Math.max(0, wanted * copies - reserved);
+    long more = Math.max(0, wanted * copies - reserved.bytes());
     boolean fits =
         mayRefuse
-            ? size <= maxSize && budget.makeRoom(more)
-            : budget.roomAbove(Watermark.DROP_OUTPUT) >= more
+            ? size <= maxSize && budget.reclaim(more)
+            : budget.room(MemoryPurpose.WRITTEN_REPLY) >= more
                 || size * copies <= 2 * MemoryBudget.LARGE;
     if (!fits) {
       return size - 1;
     }
-    budget.takeAnyway(more);
-    reserved += more;
+    reserved.grow(more);
     return wanted;
   }
 
@@ -85,8 +86,8 @@ public final class ReplyMemory implements ReplySizeLimit {
    * the heap, for example when one write wakes thousands of blocked readers.
    */
   private boolean isOverdrawn() {
-    return budget.roomAbove(Watermark.REFUSE_OUTPUT) < 0
-        && budget.heldByOthers(0) > -budget.level(Watermark.REFUSE_OUTPUT);
+    return budget.room(MemoryPurpose.SMALL_REPLY) < 0
+        && budget.heldByOthers(0) > -budget.leftBy(MemoryPurpose.SMALL_REPLY);
   }
 
   @Override
@@ -95,9 +96,8 @@ public final class ReplyMemory implements ReplySizeLimit {
       return false;
     }
     // A small part of an array would keep all of it alive, so it is copied as long as it fits.
-    Watermark kept = length >= array.length / 2 ? Watermark.LOW : Watermark.HARD;
-    boolean copyFits =
-        budget.roomAbove(kept) >= length + MemoryBudget.LARGE && size + length <= maxSize;
+    MemoryPurpose kept = length >= array.length / 2 ? MemoryPurpose.SPARE : MemoryPurpose.WORKING;
+    boolean copyFits = budget.room(kept) >= length + MemoryBudget.LARGE && size + length <= maxSize;
     boolean repeatsElements = size + length > budget.hardLimit();
     if ((copyFits && !isWorthBorrowing(array, length)) || repeatsElements) {
       return false;
@@ -116,33 +116,31 @@ public final class ReplyMemory implements ReplySizeLimit {
     return length >= COSTLY_COPY
         && length >= array.length / 2
         && !budget.limitsClients()
-        && budget.borrowed.bytes() + array.length <= budget.level(Watermark.MIN);
+        && budget.borrowed.bytes() + array.length <= budget.leftBy(MemoryPurpose.DEFERRABLE);
   }
 
   @Override
   public void cleared() {
-    budget.release(reserved);
-    reserved = 0;
+    reserved.close();
     borrowed.forEach(budget.borrowed::giveBack);
     borrowed.clear();
   }
 
   /** Takes the replies out of the writer, with the memory that they hold. */
   public DetachedReply detach() {
-    if (reserved == 0 && borrowed.isEmpty() && writer.size() <= UNCOUNTED_BYTES) {
+    if (reserved.bytes() == 0 && borrowed.isEmpty() && writer.size() <= UNCOUNTED_BYTES) {
       DetachedReply small = DetachedReply.of(writer.toBytes());
       writer.clear();
       return small;
     }
-    long before = reserved;
+    MemoryReservation memory = reserved;
     List<byte[]> arrays = borrowed;
-    reserved = 0;
+    reserved = budget.open(MemoryPurpose.WORKING);
     borrowed = new ArrayList<>();
     List<ByteBuffer> chunks = writer.detach();
-    long bytes = heapOfCopies(chunks);
-    budget.takeAnyway(bytes - before);
+    memory.grow(heapOfCopies(chunks) - memory.bytes());
     return new DetachedReply(
-        chunks, () -> budget.release(bytes), () -> arrays.forEach(budget.borrowed::giveBack));
+        chunks, memory::close, () -> arrays.forEach(budget.borrowed::giveBack));
   }
 
   private static long heapOfCopies(List<ByteBuffer> chunks) {

@@ -16,9 +16,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Limits the memory in which a snapshot keeps the old values of changed keys, to {@link
- * MemoryShare#SNAPSHOT} and any spare heap. Beyond that the snapshot <em>lags</em>: a cache evicts,
- * and write commands wait until more of it is on disk. If that does not help, either the clients or
- * the snapshot must yield:
+ * MemoryPurpose#SNAPSHOT} and any spare heap. Beyond that the snapshot <em>lags</em>: a cache
+ * evicts, and write commands wait until more of it is on disk. If that does not help, either the
+ * clients or the snapshot must yield:
  *
  * <ul>
  *   <li>An ordinary snapshot is aborted, after it has lagged for a second, or when its copies or a
@@ -147,12 +147,12 @@ public final class SnapshotLimiter implements SnapshotMemory.Limit {
 
   /** The bytes that a snapshot may keep however little room there is. */
   public long share() {
-    return budget.share(MemoryShare.SNAPSHOT);
+    return budget.share(MemoryPurpose.SNAPSHOT);
   }
 
   @Override
   public boolean affords(long more) {
-    return bytes() + more <= share() || budget.roomAbove(Watermark.LOW) >= more;
+    return bytes() + more <= share() || budget.room(MemoryPurpose.SNAPSHOT) >= more;
   }
 
   /**
@@ -163,9 +163,9 @@ public final class SnapshotLimiter implements SnapshotMemory.Limit {
   @Override
   public boolean allows(long more) {
     return prioritized
-        ? bytes() + more <= budget.level(Watermark.LOW)
-            || budget.roomAbove(Watermark.EVICT_CLIENTS) >= more
-        : bytes() + more <= share() || budget.room() >= more;
+        ? bytes() + more <= budget.leftBy(MemoryPurpose.SNAPSHOT)
+            || budget.room(MemoryPurpose.PRIORITY_SNAPSHOT) >= more
+        : bytes() + more <= share() || budget.room(MemoryPurpose.WORKING) >= more;
   }
 
   @Override
@@ -211,7 +211,7 @@ public final class SnapshotLimiter implements SnapshotMemory.Limit {
    */
   void relieve(KeyEviction eviction) {
     if (evictionDue.getAndSet(false)) {
-      eviction.freeSpare(share() - budget.roomAbove(Watermark.LOW));
+      eviction.freeSpare(share() - budget.room(MemoryPurpose.SNAPSHOT));
       update();
     }
   }

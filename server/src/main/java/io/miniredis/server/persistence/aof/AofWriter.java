@@ -8,7 +8,7 @@ import io.miniredis.server.engine.Engine;
 import io.miniredis.server.engine.changelog.ChangeLog;
 import io.miniredis.server.engine.clock.Clock;
 import io.miniredis.server.engine.clock.Ticker;
-import io.miniredis.server.engine.memory.MemoryShare;
+import io.miniredis.server.engine.memory.MemoryPurpose;
 import io.miniredis.server.engine.stats.SlowCommandRecorder;
 import io.miniredis.server.persistence.disk.Disk;
 import java.io.IOException;
@@ -123,7 +123,7 @@ final class AofWriter implements ChangeLog.Follower {
     clock = engine.clock();
     ticker = engine.ticker();
     maxPending = // see heapBytes
-        Math.min(MAX_PENDING_BYTES, engine.memory().share(MemoryShare.CHANGE_LOG) / 2);
+        Math.min(MAX_PENDING_BYTES, engine.memory().share(MemoryPurpose.CHANGE_LOG) / 2);
     buffer = new AofBuffer(config, clock, engine.changeLog(), first);
     output = new AofOutput(buffer, engine.changeLog(), engine.debugSwitches(), file);
     durable = first;

@@ -7,6 +7,7 @@ import io.miniredis.server.engine.host.CommandReplay;
 import io.miniredis.server.engine.host.EvictedKeys;
 import io.miniredis.server.engine.memory.EvictionSampler;
 import io.miniredis.server.engine.memory.MemoryBudget;
+import io.miniredis.server.engine.memory.MemoryPurpose;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -87,7 +88,8 @@ public final class LoadLimit {
    */
   public void check(Path file) throws DataException {
     memory.recount();
-    if (evicts && memory.stored() + overhead() > memory.limits().replicated()) {
+    if (evicts
+        && memory.stored() + overhead() > memory.limits().ceiling(MemoryPurpose.REPLICATED)) {
       evict();
     }
     if (memory.stored() + overhead() > memory.hardLimit()) {

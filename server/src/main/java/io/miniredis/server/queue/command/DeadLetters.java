@@ -2,7 +2,7 @@ package io.miniredis.server.queue.command;
 
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.Right;
-import io.miniredis.server.engine.memory.Headroom;
+import io.miniredis.server.engine.memory.MemoryPurpose;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.queue.value.CommandOperations;
 import io.miniredis.server.queue.value.DeadLetter;
@@ -132,7 +132,7 @@ final class DeadLetters {
   /** Whether the heap has room to copy a payload into another job, and into the change log. */
   static boolean hasRoomForCopy(Call call, long bytes) {
     long copies = call.propagation().isPropagated() ? 2 : 1;
-    return call.memory().room(Headroom.GROWTH) >= 0 && call.memory().makeRoom(copies * bytes);
+    return call.memory().room(MemoryPurpose.GROWTH) >= 0 && call.memory().makeRoom(copies * bytes);
   }
 
   /**

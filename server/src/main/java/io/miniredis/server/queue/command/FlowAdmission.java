@@ -1,7 +1,7 @@
 package io.miniredis.server.queue.command;
 
 import io.miniredis.server.engine.Call;
-import io.miniredis.server.engine.memory.Headroom;
+import io.miniredis.server.engine.memory.MemoryPurpose;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.queue.value.DeferredGather;
 import io.miniredis.server.queue.value.FlowIndex;
@@ -139,11 +139,12 @@ final class FlowAdmission {
    */
   private static long available(Call call, Stage stage) {
     return call.memory()
-        .room(stage == Stage.GATHER ? Headroom.FLOW_WITHOUT_BUFFERS : Headroom.FLOW);
+        .room(stage == Stage.GATHER ? MemoryPurpose.FLOW_WITHOUT_BUFFERS : MemoryPurpose.FLOW);
   }
 
   private static boolean hasReserveLeft(Call call, Stage stage) {
-    Headroom use = stage == Stage.GATHER ? Headroom.STEP_WITHOUT_BUFFERS : Headroom.STEP;
+    MemoryPurpose use =
+        stage == Stage.GATHER ? MemoryPurpose.STEP_WITHOUT_BUFFERS : MemoryPurpose.STEP;
     return call.memory().room(use) >= 0;
   }
 
@@ -208,7 +209,7 @@ final class FlowAdmission {
     JobParent parent = job.flow().parent();
     boolean knowsKey = parent != null || Flows.queueOrNull(call) == queue; // Q.GET has several
     if (knowsKey && stall.takeWarning(now)) {
-      long free = call.memory().room(Headroom.FLOW);
+      long free = call.memory().room(MemoryPurpose.FLOW);
       long largest = Math.max(stall.needed(), queue.flows().index().largestDeferredGather());
       LOG.warn(
           "The flows of queue {} have waited for memory for {} seconds without progress: they need {} bytes,"
@@ -306,7 +307,7 @@ final class FlowAdmission {
   static @Nullable String neverFits(Call call, QueueJob job, long bytes) {
     long limit = call.memory().limit();
     return job.flow().size() + bytes > limit - limit / 8
-            && bytes > call.memory().room(Headroom.FLOW)
+            && bytes > call.memory().room(MemoryPurpose.FLOW)
         ? "the flow does not fit into the server's memory of "
             + limit
             + " bytes: raise maxmemory or the heap, or store large values elsewhere"
@@ -341,7 +342,7 @@ final class FlowAdmission {
     FlowIndex flows = queue.flowIndex();
     return flows == null
         || flows.isIdle()
-        || (!queue.isShortOfMemory() && call.memory().room(Headroom.FLOW) >= plenty(call));
+        || (!queue.isShortOfMemory() && call.memory().room(MemoryPurpose.FLOW) >= plenty(call));
   }
 
   /**

@@ -1,7 +1,7 @@
 package io.miniredis.server.queue.command;
 
 import io.miniredis.server.engine.Call;
-import io.miniredis.server.engine.memory.Headroom;
+import io.miniredis.server.engine.memory.MemoryPurpose;
 import io.miniredis.server.engine.spec.FeatureVersion;
 import io.miniredis.server.queue.value.JobHistory;
 import io.miniredis.server.queue.value.JobOutcome;
@@ -35,7 +35,7 @@ final class History {
    * Truncates an error or a progress message if the server is full, since these are never refused.
    */
   static Slice affordable(Call call, Slice text) {
-    return text.length() > MAX_TEXT_LENGTH_WHEN_FULL && call.memory().room(Headroom.DATA) < 0
+    return text.length() > MAX_TEXT_LENGTH_WHEN_FULL && call.memory().room(MemoryPurpose.DATA) < 0
         ? new Slice().wrap(text.array(), text.offset(), MAX_TEXT_LENGTH_WHEN_FULL)
         : text;
   }
@@ -46,7 +46,7 @@ final class History {
       return affordable(call, text);
     }
     int length =
-        call.memory().room(Headroom.OPTIONAL) < 0
+        call.memory().room(MemoryPurpose.OPTIONAL) < 0
             ? MAX_ERROR_LENGTH_WHEN_NEARLY_FULL
             : MAX_ERROR_LENGTH;
     if (length >= text.length()) {
@@ -80,7 +80,7 @@ final class History {
     if (!history.isMemoryCheckDue(now)) {
       return 0;
     }
-    if (history.dispensableFinished() > 0 && call.memory().room(Headroom.OPTIONAL) < 0) {
+    if (history.dispensableFinished() > 0 && call.memory().room(MemoryPurpose.OPTIONAL) < 0) {
       int n = Math.min(history.dispensableFinished(), max);
       evictFinished(call, queue, n);
       return n;
@@ -100,7 +100,8 @@ final class History {
   static boolean evictResults(Call call, QueueValue queue, long addedBytes) {
     JobHistory history = queue.history();
     long limit = call.memory().limit();
-    if (!history.hasDispensableResults(limit) || call.memory().room(Headroom.EXPENDABLE) >= 0) {
+    if (!history.hasDispensableResults(limit)
+        || call.memory().room(MemoryPurpose.EXPENDABLE) >= 0) {
       return false;
     }
     QueueOperations.KEEPRESULTS.apply(
@@ -120,7 +121,7 @@ final class History {
 
   private static boolean evictTokens(Call call, QueueValue queue) {
     JobHistory history = queue.history();
-    if (history.dispensableTokens() == 0 || call.memory().room(Headroom.EXPENDABLE) >= 0) {
+    if (history.dispensableTokens() == 0 || call.memory().room(MemoryPurpose.EXPENDABLE) >= 0) {
       return false;
     }
     int evicted = Math.min(STEP_TOKENS, history.dispensableTokens());
@@ -129,7 +130,7 @@ final class History {
   }
 
   static boolean isKept(Call call, QueueValue queue) {
-    return queue.options().results() > 0 && call.memory().room(Headroom.DATA) >= 0;
+    return queue.options().results() > 0 && call.memory().room(MemoryPurpose.DATA) >= 0;
   }
 
   /**
@@ -158,7 +159,7 @@ final class History {
    */
   static void yieldToFlows(Call call, QueueValue queue, int added) {
     int dispensable = queue.history().dispensableFinished();
-    if (dispensable > 0 && call.memory().room(Headroom.OPTIONAL) < 0) {
+    if (dispensable > 0 && call.memory().room(MemoryPurpose.OPTIONAL) < 0) {
       evictFinished(call, queue, (int) Math.min(dispensable, 8L * added));
     }
   }

@@ -2,7 +2,7 @@ package io.miniredis.server.queue.command;
 
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.Command;
-import io.miniredis.server.engine.memory.Headroom;
+import io.miniredis.server.engine.memory.MemoryPurpose;
 import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.queue.value.JobAttribute;
 import io.miniredis.server.queue.value.QueueEvents;
@@ -66,7 +66,7 @@ final class QFail implements Command {
     }
     if (options.step > 0
         && job.successor() == null
-        && (job.hasFlow() || call.memory().room(Headroom.STEP) >= 0)) {
+        && (job.hasFlow() || call.memory().room(MemoryPurpose.STEP) >= 0)) {
       QueueOperations.ATTRIBUTE.apply(
           call, 1, queue, job, JobAttribute.FAILED_STEP, call.arg(options.step));
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.server.engine.LocalEngine;
 import io.miniredis.server.engine.memory.MemoryBudget;
+import io.miniredis.server.engine.memory.MemoryPurpose;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -390,7 +391,7 @@ class ChangeLogTest extends ChangeLogTestBase {
   @Tag("slow")
   void aScriptCannotExceedTheRoomForItsEffects() {
     MemoryBudget memory = local.engine.memory();
-    memory.takeAnyway(memory.room() - (64 << 20));
+    memory.open(MemoryPurpose.WORKING).grow(memory.room(MemoryPurpose.WORKING) - (64 << 20));
     String script = "for\ti=1,100\tdo\tredis.call('set','k',string.rep('x',1048576))end";
     assertThat(client.send("EVAL " + script + " 0")).startsWith("-OOM");
     assertThat(client.send("STRLEN k")).isEqualTo(":1048576");

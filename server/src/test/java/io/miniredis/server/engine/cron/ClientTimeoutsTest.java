@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.miniredis.server.engine.client.Session;
 import io.miniredis.server.engine.keyspace.Shards;
 import io.miniredis.server.engine.memory.MemoryBudget;
+import io.miniredis.server.engine.memory.MemoryPurpose;
 import io.miniredis.server.testing.TestServer;
 import io.miniredis.testkit.Await;
 import io.miniredis.testkit.TestClient;
@@ -77,7 +78,7 @@ class ClientTimeoutsTest {
   @Test
   void aClientIsNotIdleWhileItsCommandWaitsForRoomOrIsSkipped() {
     MemoryBudget memory = server.engine().memory();
-    long room = memory.room();
+    long room = memory.room(MemoryPurpose.WORKING);
     memory.includeWorking(() -> room);
     client.writeRaw("*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$" + 8 * MB + "\r\n");
     CompletableFuture<Void> upload =

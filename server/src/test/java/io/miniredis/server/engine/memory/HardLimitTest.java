@@ -57,7 +57,7 @@ class HardLimitTest {
     client.send("PING");
     Await.until(
         "the working memory is released",
-        () -> memory.hardLimit() - memory.room() - memory.used() < MB / 2);
+        () -> memory.hardLimit() - memory.room(MemoryPurpose.WORKING) - memory.used() < MB / 2);
   }
 
   /** Sends a command in which LARGE and SMALL stand for values, and {@code 9*x} for nine words. */
@@ -95,7 +95,7 @@ class HardLimitTest {
         assertRefused(reply);
         return i;
       }
-      assertThat(memory.room()).isPositive();
+      assertThat(memory.room(MemoryPurpose.WORKING)).isPositive();
     }
   }
 
@@ -161,7 +161,7 @@ class HardLimitTest {
     TestClient slow = server.clientWithSmallBuffer();
     slow.write(words(read));
     Await.until("the reply is under way", slow::hasInput);
-    long room = memory.room();
+    long room = memory.room(MemoryPurpose.WORKING);
     assertThat(room).as("the reply is no copy").isGreaterThan(9L * MB);
     given("SET other SMALL; " + change);
     assertHasLarge(slow.read());
@@ -174,10 +174,10 @@ class HardLimitTest {
     TestClient slow = server.clientWithSmallBuffer();
     slow.write("GET", "k");
     Await.until("the reply is under way", slow::hasInput);
-    long room = memory.room();
+    long room = memory.room(MemoryPurpose.WORKING);
     given("DEL k");
     server.tick();
-    assertThat(memory.room()).isLessThan(room + MB);
+    assertThat(memory.room(MemoryPurpose.WORKING)).isLessThan(room + MB);
     slow.reset();
   }
 
@@ -187,7 +187,7 @@ class HardLimitTest {
     readers.forEach(reader -> reader.write(words("XREAD BLOCK 0 STREAMS k $")));
     Await.until("all wait", () -> server.engine().blockedClients().waiting() == 8);
     given("XADD k * f LARGE");
-    assertThat(memory.room()).isPositive();
+    assertThat(memory.room(MemoryPurpose.WORKING)).isPositive();
     readers.forEach(reader -> assertHasLarge(reader.read()));
   }
 
@@ -251,13 +251,13 @@ class HardLimitTest {
   void anOverdrawnHeapKeepsNoHalfOfASmallCommand() {
     String command = TestClient.encode("SET", "key", "v".repeat(40_000));
     TestClient slow = server.client();
-    long others = memory.roomAbove(Watermark.DROP_OUTPUT);
-    memory.takeAnyway(others);
+    MemoryReservation others = memory.open(MemoryPurpose.WORKING);
+    others.grow(memory.room(MemoryPurpose.WRITTEN_REPLY));
     slow.writeRaw(command.substring(0, 30_000));
     Await.until(
         "the input is dropped",
         () -> send(client, "CLIENT LIST").matches("(?s).* qbuf=0 [^\n]* tot-net-in=30000 .*"));
-    memory.release(others);
+    others.close();
 
     slow.writeRaw(command.substring(30_000));
     assertRefused(slow.read());
@@ -268,10 +268,10 @@ class HardLimitTest {
   void aScriptGetsNoMediumReplyBeyondTheHardLimit() {
     String script = "EVAL return_string.len(redis.call('GET','string')) 0";
     given("SETRANGE string 399999 x");
-    long others = memory.room();
-    memory.takeAnyway(others);
+    MemoryReservation others = memory.open(MemoryPurpose.WORKING);
+    others.grow(memory.room(MemoryPurpose.WORKING));
     assertThat(send(client, script)).contains("OOM");
-    memory.release(others);
+    others.close();
     assertThat(send(client, script)).isEqualTo(":400000");
   }
 
@@ -400,7 +400,7 @@ class HardLimitTest {
       other.send("PING"); // its state is counted by now
     }
     assertRefused(reply);
-    assertThat(memory.room()).isPositive();
+    assertThat(memory.room(MemoryPurpose.WORKING)).isPositive();
   }
 
   @Test

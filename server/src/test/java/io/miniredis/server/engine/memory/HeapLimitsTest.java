@@ -21,7 +21,8 @@ class HeapLimitsTest {
       HeapLimits limits = HeapLimits.ofCapacity(capacity);
       assertThat(limits.growth() + limits.largestCopy()).isLessThanOrEqualTo(capacity);
       assertThat(limits.data()).isGreaterThan(before).isLessThan(limits.growth());
-      assertThat(limits.replicated()).isStrictlyBetween(limits.growth(), limits.hard());
+      assertThat(limits.ceiling(MemoryPurpose.REPLICATED))
+          .isStrictlyBetween(limits.growth(), limits.hard());
       assertThat(limits.hard() + limits.growth() / 8).as("with gaps").isLessThanOrEqualTo(capacity);
       before = limits.data();
     }

@@ -53,7 +53,7 @@ class InputBufferLimiterTest {
   }
 
   private void leaveRoom(long bytes) {
-    heldByOthers += budget.room() - bytes;
+    heldByOthers += budget.room(MemoryPurpose.WORKING) - bytes;
   }
 
   private void pass(long millis) {
@@ -140,7 +140,7 @@ class InputBufferLimiterTest {
 
   @Test
   void aCommandDoesNotWaitForRoomThatNobodyHolds() {
-    long data = budget.room() - MB / 2;
+    long data = budget.room(MemoryPurpose.WORKING) - MB / 2;
     budget.include(() -> data);
 
     assertThat(new Command().ask()).isEqualTo(REFUSED);
@@ -203,6 +203,8 @@ class InputBufferLimiterTest {
     }
 
     assertThat(waiting).isGreaterThan(1);
-    assertThat(budget.room()).as("no client is evicted").isGreaterThanOrEqualTo(-FIRST_READ);
+    assertThat(budget.room(MemoryPurpose.WORKING))
+        .as("no client is evicted")
+        .isGreaterThanOrEqualTo(-FIRST_READ);
   }
 }

@@ -17,7 +17,7 @@ class LargeAllocationTest {
 
   @RegisterExtension final TestServer server = new TestServer();
   private TestClient client;
-  private long taken;
+
   private String oom;
 
   @BeforeEach
@@ -33,16 +33,17 @@ class LargeAllocationTest {
   }
 
   /** Fills the heap, except for a few hundred kilobytes. */
-  private void fillTheHeap() {
+  private MemoryReservation fillTheHeap() {
     MemoryBudget budget = server.engine().memory();
+    MemoryReservation taken = budget.open(MemoryPurpose.WORKING);
     for (long piece = Long.highestOneBit(Runtime.getRuntime().maxMemory()); piece >= MB; ) {
-      if (budget.hasRoom(piece)) {
-        budget.takeAnyway(piece);
-        taken += piece;
+      if (budget.makeRoom(piece)) {
+        taken.grow(piece);
       } else {
         piece /= 2;
       }
     }
+    return taken;
   }
 
   @Test
@@ -81,28 +82,27 @@ class LargeAllocationTest {
 
   @Test
   void freedMemoryCanBeUsed() {
-    fillTheHeap();
-    server.engine().memory().release(taken);
+    fillTheHeap().close();
     assertThat(client.send("SETRANGE", "absent", Integer.toString(4 * MB), "x"))
         .isEqualTo(":" + (4 * MB + 1));
   }
 
   @Test
   void reservationsEndWithTheCommand() {
-    long before = server.engine().memory().room();
+    long before = server.engine().memory().room(MemoryPurpose.WORKING);
     for (int i = 0; i < 200; i++) {
       client.send("SETRANGE", "key", Integer.toString(4 * MB), "x");
       client.send("DEL", "key");
     }
     server.engine().memory().recount();
-    assertThat(server.engine().memory().room()).isGreaterThan(before - MB);
+    assertThat(server.engine().memory().room(MemoryPurpose.WORKING)).isGreaterThan(before - MB);
   }
 
   @Test
   void moreThanTheHeapIsNeverThere() {
     MemoryBudget budget = server.engine().memory();
-    assertThat(budget.hasRoom(MB)).isTrue();
-    assertThat(budget.hasRoom(Runtime.getRuntime().maxMemory())).isFalse();
-    assertThat(budget.hasRoom(MB)).isTrue();
+    assertThat(budget.makeRoom(MB)).isTrue();
+    assertThat(budget.makeRoom(Runtime.getRuntime().maxMemory())).isFalse();
+    assertThat(budget.makeRoom(MB)).isTrue();
   }
 }

@@ -99,7 +99,7 @@ class LargeStringsTest {
     MemoryBudget memory = server.engine().memory();
     TestClient client = server.client();
     String value = "a".repeat(7 << 20);
-    long limit = memory.level(Watermark.MIN);
+    long limit = memory.leftBy(MemoryPurpose.DEFERRABLE);
 
     for (long sent = 0; sent <= 2 * limit; sent += value.length()) {
       client.send("SET", "k", value);
@@ -117,7 +117,7 @@ class LargeStringsTest {
     MemoryBudget memory = server.engine().memory();
     TestClient client = server.client();
     client.send("CONFIG", "SET", "maxmemory-clients", clientLimit); // with one, replies are copies
-    long room = memory.room();
+    long room = memory.room(MemoryPurpose.WORKING);
     client.send("SET", "k", "a".repeat(7 << 20));
 
     client.write("CLIENT", "REPLY", mode);
@@ -127,7 +127,9 @@ class LargeStringsTest {
 
     Await.until(
         "the room is back",
-        () -> server.engine().keyCounts().isEmpty() && memory.room() > room - (2 << 20));
+        () ->
+            server.engine().keyCounts().isEmpty()
+                && memory.room(MemoryPurpose.WORKING) > room - (2 << 20));
   }
 
   @ParameterizedTest

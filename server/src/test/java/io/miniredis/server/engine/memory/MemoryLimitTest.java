@@ -147,10 +147,10 @@ class MemoryLimitTest {
     TestClient borrower = server.clientWithSmallBuffer();
     borrower.write("GET", "large");
     Await.until("the reply has begun", borrower::hasInput);
-    long room = server.engine().memory().room();
+    long room = server.engine().memory().room(MemoryPurpose.WORKING);
     client.send("DEL", "large");
     used(client);
-    assertThat(server.engine().memory().room())
+    assertThat(server.engine().memory().room(MemoryPurpose.WORKING))
         .as("beside a deleted value that is being sent")
         .isLessThan(room + LARGE / 2);
   }
@@ -174,7 +174,7 @@ class MemoryLimitTest {
   private static LocalEngine engineWithRoomFor(long bytes) {
     LocalEngine local = new LocalEngine();
     MemoryBudget memory = local.engine.memory();
-    memory.takeAnyway(memory.room() - bytes);
+    memory.open(MemoryPurpose.WORKING).grow(memory.room(MemoryPurpose.WORKING) - bytes);
     return local;
   }
 
@@ -270,9 +270,9 @@ class MemoryLimitTest {
     LocalEngine local = engineWithRoomFor(32 << 20);
     LocalEngine.Client client = local.client();
     local.engine.writeRefusal().diskFailure("MISCONF no disk");
-    long before = local.engine.memory().room();
+    long before = local.engine.memory().room(MemoryPurpose.WORKING);
     assertThat(client.send(LARGE_SET)).isEqualTo("-MISCONF no disk");
-    assertThat(local.engine.memory().room()).isEqualTo(before);
+    assertThat(local.engine.memory().room(MemoryPurpose.WORKING)).isEqualTo(before);
     local.close();
   }
 

@@ -217,6 +217,6 @@ class SlowReaderAccountTest {
   private long account() {
     MemoryBudget memory = server.engine().memory();
     memory.recount();
-    return memory.hardLimit() - memory.room();
+    return memory.hardLimit() - memory.room(MemoryPurpose.WORKING);
   }
 }

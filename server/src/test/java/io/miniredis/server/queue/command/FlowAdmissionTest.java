@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.server.engine.LocalEngine;
 import io.miniredis.server.engine.memory.MemoryBudget;
+import io.miniredis.server.engine.memory.MemoryPurpose;
 import io.miniredis.server.testing.TestLogs;
 import io.miniredis.testkit.Sample;
 import java.time.Duration;
@@ -311,7 +312,7 @@ class FlowAdmissionTest {
   void aStallIsReportedAndEndsWhenTheBytesThatItNeedsAreFree(String remedy) {
     run("Q.CREATE c RESULTS 0; Q.MPUT q VALUES 12" + " stalls".repeat(12));
     take("q", 12).forEach(this::handle);
-    for (int i = 1; local.engine.memory().available() > 800_000; i++) {
+    for (int i = 1; local.engine.memory().room(MemoryPurpose.FLOW) > 800_000; i++) {
       run("SET other" + i + " " + "x".repeat(20_000));
     }
     raiseLimitUntilFree(780_000); // the last key may have taken a whole chunk
@@ -325,7 +326,7 @@ class FlowAdmissionTest {
     long needed = neededBytes(warnings.getFirst());
     assertThat(needed).isBetween(800_000L, 1_200_000L);
 
-    for (int i = 1; local.engine.memory().available() < needed; i++) {
+    for (int i = 1; local.engine.memory().room(MemoryPurpose.FLOW) < needed; i++) {
       switch (remedy) {
         case "raise" -> raiseLimitUntilFree(needed);
         case "delete" -> assertThat(client.send("DEL other" + i)).isEqualTo(":1");
@@ -367,8 +368,10 @@ class FlowAdmissionTest {
 
   private void raiseLimitUntilFree(long bytes) {
     MemoryBudget memory = local.engine.memory();
-    while (memory.available() < bytes) {
-      run("CONFIG SET maxmemory " + (memory.limit() + 1 + (bytes - memory.available()) / 2));
+    while (memory.room(MemoryPurpose.FLOW) < bytes) {
+      run(
+          "CONFIG SET maxmemory "
+              + (memory.limit() + 1 + (bytes - memory.room(MemoryPurpose.FLOW)) / 2));
     }
   }
 

@@ -7,22 +7,18 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
-import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
 /** The page on the memory policy has the numbers of the code. */
 class MemoryPageTest {
   @Test
-  void listsEveryShareWatermarkAndLimit() throws IOException {
+  void listsEveryPurposeAndLimit() throws IOException {
     String page = Files.readString(Path.of("../../docs/internals/memory.md")).replace("`", "");
 
-    for (MemoryShare share : MemoryShare.values()) {
-      String floor = Objects.toString(share.borrowsDownTo, "");
-      assertThat(page)
-          .containsPattern("\\| " + share + " \\| " + share.parts + " \\| " + floor + " ?\\|");
-    }
-    for (Watermark mark : Watermark.values()) {
-      assertThat(page).contains("| " + mark + " | " + mark.parts + " |");
+    for (MemoryPurpose purpose : MemoryPurpose.values()) {
+      Object ceiling = purpose.measure == MemoryPurpose.Measure.NONE ? "" : purpose.ceiling + " ";
+      Object share = purpose.share == 0 ? "" : purpose.share + " ";
+      assertThat(page).contains("| " + purpose + " | " + ceiling + "| " + share + "|");
     }
     for (OutputLimit limit : OutputLimit.values()) {
       assertThat(page).contains("| " + limit + " | " + limit.parts + " |");

@@ -8,9 +8,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
-class MemoryShareTest {
+class MemoryPurposeTest {
   private static final long MIB = 1 << 20;
 
   private final LocalEngine local = new LocalEngine(HeapLimits.ofEmbedded(64 * MIB));
@@ -29,17 +29,22 @@ class MemoryShareTest {
         .flatMap(size -> Stream.of(HeapLimits.ofCapacity(size), HeapLimits.ofEmbedded(size)))
         .forEach(limits -> {
           budget.limits(limits);
-          long shares = Stream.of(MemoryShare.values()).mapToLong(budget::share).sum();
+          long shares = Stream.of(MemoryPurpose.values()).mapToLong(budget::share).sum();
 
           assertThat(limits.data() + shares).isBetween(limits.hard() - 32, limits.hard());
           assertThat(limits.growth() - limits.data())
-              .isLessThan(budget.share(MemoryShare.DATA_GROWTH) + 32);
+              .isLessThan(budget.share(MemoryPurpose.GROWTH) + 32);
         });
   }
 
+  static Stream<MemoryPurpose> ownersOfWorkingMemory() {
+    return Stream.of(MemoryPurpose.values())
+        .filter(purpose -> purpose.share > 0 && purpose != MemoryPurpose.GROWTH);
+  }
+
   @ParameterizedTest
-  @EnumSource
-  void anOwnerKeepsItsShareHoweverFullTheHeapIs(MemoryShare share) {
+  @MethodSource("ownersOfWorkingMemory")
+  void anOwnerKeepsItsShareHoweverFullTheHeapIs(MemoryPurpose share) {
     budget.includeWorking(() -> 2 * budget.hardLimit());
 
     assertThat(budget.surplus(share, budget.share(share))).isZero();
@@ -47,11 +52,10 @@ class MemoryShareTest {
   }
 
   @ParameterizedTest
-  @EnumSource
-  void anOwnerBorrowsOnlyDownToItsWatermark(MemoryShare share) {
+  @MethodSource("ownersOfWorkingMemory")
+  void anOwnerBorrowsOnlyUpToItsCeiling(MemoryPurpose share) {
     budget.includeWorking(() -> held);
-    Watermark floor = share.borrowsDownTo;
-    held = floor == null ? budget.share(share) : budget.roomAbove(floor);
+    held = Math.max(budget.share(share), budget.room(share));
     assertThat(budget.surplus(share, held)).isZero();
 
     held += 100;
