@@ -153,6 +153,35 @@ public final class CallMemory {
   }
 
   /**
+   * Checks that waiting jobs may grow by this many bytes. A transaction was checked before it
+   * began, and a script is not checked once it has written.
+   *
+   * @param ofQueue the bytes of the jobs that wait in the same queue
+   * @throws CommandError OOM
+   */
+  public void admitJobs(long bytes, long ofQueue) {
+    if (keys.isReplayed() || keys.mode == CallMode.QUEUED || limiter.unit().hasWritten()) {
+      return;
+    }
+    if (!limiter.credit().hasRoomForJobs(bytes, ofQueue)) {
+      throw refuse(CommandError.of(limiter.budget().backlogError()));
+    }
+  }
+
+  /** Whether a transaction or script has written, and so must not be refused this much data. */
+  public boolean isGuaranteed(long bytes) {
+    return limiter.unit().hasWritten() && limiter.unit().covers(bytes);
+  }
+
+  /** Returns an OOM error. If the command is a transaction's first write, no other follows it. */
+  public CommandError refuse(CommandError error) {
+    if (keys.mode.isNested()) {
+      limiter.unit().refused();
+    }
+    return error;
+  }
+
+  /**
    * Checks the size of an element, with its key, that does not come from the arguments alone.
    *
    * @throws CommandError OOM if a full server could not load it again

@@ -37,6 +37,14 @@ public interface Command {
   }
 
   /**
+   * Whether this call adds waiting jobs to the queue in its first argument, within their share of
+   * the memory. Called also for malformed calls.
+   */
+  default boolean addsBacklog(Call call) {
+    return false;
+  }
+
+  /**
    * Whether the command is so cheap that consecutive calls in a pipeline may be timed together. It
    * must take at most a microsecond or two when its arguments and reply are small.
    */

@@ -21,6 +21,7 @@ import io.miniredis.server.engine.memory.MemoryCredit;
 import io.miniredis.server.engine.memory.MemoryLimiter;
 import io.miniredis.server.engine.memory.MemoryPurpose;
 import io.miniredis.server.engine.memory.MemoryWaits;
+import io.miniredis.server.engine.memory.UnitMemory;
 import io.miniredis.server.engine.spec.Arguments;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.CommandFlag;
@@ -44,6 +45,7 @@ public final class CommandChecks {
 
   private final MemoryCredit credit;
   private final CommandAdmission admission;
+  private final UnitMemory unit;
   private final Users users;
   private final AccessControl access;
   private final BusyScript busy;
@@ -73,6 +75,7 @@ public final class CommandChecks {
       Supplier<ClusterGate> gateFactory) {
     credit = memory.credit();
     admission = memory.admission();
+    unit = memory.unit();
     this.users = users;
     this.access = access;
     this.busy = busy;
@@ -164,6 +167,10 @@ public final class CommandChecks {
         && call.bytes() >= MemoryBudget.LARGE
         && row.is(CommandFlag.MAY_REPLICATE, call, null)) {
       admission.evictForScript(spec, call);
+    }
+    if (budget.isCache() && isUnit(session, spec) && mayWrite(session, row, call)) {
+      long request = queueing ? session.transaction().requestBytes() : call.bytes();
+      unit.evictFor(request, spec, call);
     }
     String noWrites = writeRefusal.line();
     if (noWrites == null && writesOnlyOnMaster(session, spec)) {
@@ -260,12 +267,15 @@ public final class CommandChecks {
    * decided before it starts, since it may change any key and cannot wait halfway.
    */
   private boolean isHeldBySnapshot(Session session, CommandSpec spec) {
-    boolean isUnit =
-        session.isInTransaction()
-            ? spec.locks() == CommandSpec.Locks.TRANSACTION
-            : spec.runsScripts;
     return memoryWaits.holdsForSnapshot(session)
-        || (isUnit && memoryWaits.holdsForCopy(session, budget.stored()));
+        || (isUnit(session, spec) && memoryWaits.holdsForCopy(session, budget.stored()));
+  }
+
+  /** Whether a command runs a transaction or script now, rather than being queued. */
+  private static boolean isUnit(Session session, CommandSpec spec) {
+    return session.isInTransaction()
+        ? spec.locks() == CommandSpec.Locks.TRANSACTION
+        : spec.runsScripts;
   }
 
   /**

@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 final class CommandRefusals {
   private static final Logger LOG = LoggerFactory.getLogger(CommandRefusals.class);
   private static final int MAX_LOGGED_REPLY = 200;
-  private static final String ABORTED = "EXECABORT Transaction discarded because of: ";
+  static final String ABORTED = "EXECABORT Transaction discarded because of: ";
 
   private final EventLoopState loop;
   private final Config config;

@@ -21,8 +21,10 @@ import io.miniredis.server.engine.memory.CommandAdmission;
 import io.miniredis.server.engine.memory.CommandMemory;
 import io.miniredis.server.engine.memory.MemoryBudget;
 import io.miniredis.server.engine.memory.MemoryCredit;
+import io.miniredis.server.engine.memory.UnitMemory;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.CommandFlag;
+import io.miniredis.server.engine.spec.CommandGroup;
 import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.engine.spec.KeyFinder;
 import io.miniredis.server.engine.stats.ErrorStats;
@@ -73,9 +75,10 @@ public final class CommandRunner {
   private final MemoryCredit credit;
   private final CommandAdmission admission;
   private final CommandMemory reservations;
+  private final UnitMemory unit;
   private final Call nested;
   private final KeyFinder keys = new KeyFinder();
-  private boolean unitLackedMemory; // a write of the running transaction met a shortage, in a group
+  private boolean unitLackedMemory; // a write of the running transaction met a shortage
   private long tookNanos; // by the last command that was timed; 0 if it was refused
   private long settled; // CLIENT REPLY has been applied to the replies before this mark
   private long[] overrunNanos = {}; // by command id
@@ -113,6 +116,7 @@ public final class CommandRunner {
     credit = loop.memory.credit();
     admission = loop.memory.admission();
     reservations = loop.memory.reservations();
+    unit = loop.memory.unit();
     nested = new Call(parts, loop, reply, CallMode.QUEUED);
   }
 
@@ -305,8 +309,51 @@ public final class CommandRunner {
     loop.stats.rejected(row.id);
   }
 
-  /** Runs the queued commands of a transaction and writes the array of their replies. */
+  /**
+   * Runs the queued commands of a transaction and writes the array of their replies.
+   *
+   * @throws CommandError EXECABORT if there is no memory for all of them
+   */
   void runQueued(Session session, long now) {
+    Transaction transaction = session.transaction();
+    unit.open(transaction.requestBytes());
+    try {
+      String refusal = transaction.writes() ? refusalOfWrites(session, now) : null;
+      if (refusal != null) {
+        throw CommandError.of(CommandRefusals.ABORTED + refusal);
+      }
+      runAdmitted(session, now);
+    } finally {
+      unit.close();
+    }
+  }
+
+  /** Removals always run. A transaction whose only writes are scripts is checked by them. */
+  private @Nullable String refusalOfWrites(Session session, long now) {
+    Transaction transaction = session.transaction();
+    if (!unit.admit() && (transaction.grows() || transaction.runsScripts())) {
+      return budget.unitError();
+    }
+    long jobs = 0;
+    for (int i = 0; i < transaction.size(); i++) {
+      QueuedCommand command = transaction.command(i);
+      if (command.spec().group() == CommandGroup.QUEUE) {
+        command.show(nested);
+        nested.begin(session, command.spec(), now);
+        locks.declare(nested, command.spec());
+        boolean puts = commands.row(command.id()).command.addsBacklog(nested);
+        jobs += puts ? nested.bytes() : 0;
+        boolean fits = !puts || credit.hasRoomForJobs(jobs, nested.metadata().backlogBytes(1));
+        nested.end();
+        if (!fits) {
+          return budget.backlogError();
+        }
+      }
+    }
+    return null;
+  }
+
+  private void runAdmitted(Session session, long now) {
     Transaction transaction = session.transaction();
     long mark = reply.mark();
     unitLackedMemory = false;
@@ -336,6 +383,7 @@ public final class CommandRunner {
       } else {
         refuse(row, reply, refusal);
       }
+      unitLackedMemory |= unit.isAbsent();
       commandListener.ranQueued(session, reply, mark);
       slowCommandRecorder.sized(session, row.spec, nested, nested.bytes(), reply.sizeSince(mark));
       endNested(nested, row, session);
@@ -359,8 +407,8 @@ public final class CommandRunner {
   }
 
   /**
-   * After a shortage of memory, a transaction in a group neither writes nor publishes. If it has
-   * not written before, there is nothing to undo.
+   * After a shortage of memory, a transaction neither writes nor publishes. If it has not written
+   * before, there is nothing to undo.
    */
   private @Nullable String refusalOfQueued(Session session, CommandTable.Row row) {
     return unitLackedMemory && row.spec.publishes
@@ -391,6 +439,9 @@ public final class CommandRunner {
 
   /** Ends a command of a transaction or script, and counts it. */
   private void endNested(Call call, CommandTable.Row row, Session session) {
+    if (call.propagation().changed && !call.isReplayed()) {
+      unit.wrote();
+    }
     call.end();
     session.counters().countCommand();
     loop.stats.ran(row.id, tookNanos, settings.latencyTracking);
@@ -445,7 +496,7 @@ public final class CommandRunner {
         reply.rewind(mark);
         return Outcome.HELD;
       } else {
-        fail(call, reply, mark, budget.outOfHeapError(), "OOM");
+        fail(call, reply, mark, outOfHeapError(), "OOM");
       }
       loop.stats.failed(row.id);
     } catch (CommandRetryException e) {
@@ -465,6 +516,17 @@ public final class CommandRunner {
       loop.stats.failed(row.id);
     }
     return Outcome.DONE;
+  }
+
+  /**
+   * The error line for a command that lacks memory, which may be one of a transaction or script.
+   */
+  String outOfHeapError() {
+    return unit.hasWritten()
+        ? budget.error(
+            "not enough memory left for this command, and the earlier writes of its script or"
+                + " transaction stay")
+        : budget.outOfHeapError();
   }
 
   /** Whether a command that lacked memory is to run again, after a wait or an eviction. */

@@ -1,6 +1,8 @@
 package io.miniredis.server.engine;
 
+import io.miniredis.server.engine.keyspace.KeyEntry;
 import io.miniredis.server.engine.keyspace.LruLfuClock;
+import io.miniredis.server.value.PinnedValue;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +25,12 @@ public final class KeyMetadata {
   /** The heap memory of the key and its value in bytes, or -1 if the key does not exist. */
   public long heapBytes(int arg) {
     return has(arg) ? keys.records(arg).heapBytes(keys.locate(arg)) : -1;
+  }
+
+  /** The heap that the waiting jobs of a queue take; 0 for any other key. */
+  public long backlogBytes(int arg) {
+    KeyEntry entry = has(arg) ? keys.records(arg).entry(keys.locate(arg)) : null;
+    return entry != null && entry.value instanceof PinnedValue queue ? queue.backlogBytes() : 0;
   }
 
   /** Seconds since the key was last used, or -1 if it does not exist. */

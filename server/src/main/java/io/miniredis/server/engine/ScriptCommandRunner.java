@@ -7,6 +7,7 @@ import io.miniredis.server.engine.client.Session;
 import io.miniredis.server.engine.memory.MemoryBudget;
 import io.miniredis.server.engine.memory.MemoryPurpose;
 import io.miniredis.server.engine.memory.MemoryReservation;
+import io.miniredis.server.engine.memory.UnitMemory;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.CommandFlag;
 import io.miniredis.server.engine.spec.CommandSpec;
@@ -60,7 +61,27 @@ final class ScriptCommandRunner implements ScriptCommands {
 
   @Override
   public boolean lacksMemory() {
-    return loop.longScriptScheduler.lacksMemory();
+    return loop.longScriptScheduler.lacksMemory() && !unit().hasWritten();
+  }
+
+  @Override
+  public UnitMemory unit() {
+    return loop.memory.unit();
+  }
+
+  @Override
+  public boolean hasRoomForJobs(long bytes, long ofQueue) {
+    return loop.memory.credit().hasRoomForJobs(bytes, ofQueue);
+  }
+
+  @Override
+  public String outOfHeapError() {
+    return runner.outOfHeapError();
+  }
+
+  @Override
+  public boolean addsBacklog() {
+    return row().command.addsBacklog(call);
   }
 
   @Override
@@ -82,7 +103,8 @@ final class ScriptCommandRunner implements ScriptCommands {
       return true;
     }
     replaceBuffer(0);
-    if (length > Integer.MAX_VALUE / 2 || !budget.makeRoom(length)) {
+    if (length > Integer.MAX_VALUE / 2
+        || !(budget.makeRoom(length) || length < unit().allowance())) {
       return false;
     }
     replaceBuffer((int) length);

@@ -3,6 +3,7 @@ package io.miniredis.server.engine;
 import io.miniredis.protocol.ReplyWriter;
 import io.miniredis.server.acl.Denial;
 import io.miniredis.server.engine.client.Session;
+import io.miniredis.server.engine.memory.UnitMemory;
 import io.miniredis.server.engine.spec.CommandFlag;
 import io.miniredis.server.engine.spec.CommandSpec;
 import org.jspecify.annotations.Nullable;
@@ -14,8 +15,19 @@ import org.jspecify.annotations.Nullable;
  * may call.
  */
 public interface ScriptCommands {
-  /** Whether memory was exhausted when the running script began. */
+  /** Whether memory was exhausted when the running script began, and its unit has not written. */
   boolean lacksMemory();
+
+  /** The memory of the script, or of the transaction around it. */
+  UnitMemory unit();
+
+  /**
+   * Whether the share of memory for waiting jobs has room for these bytes, in a queue's backlog.
+   */
+  boolean hasRoomForJobs(long bytes, long ofQueue);
+
+  /** The error line for a command that lacks memory. */
+  String outOfHeapError();
 
   /**
    * Serves the event loop's other clients in the middle of a script; they get BUSY errors. No
@@ -51,6 +63,9 @@ public interface ScriptCommands {
    * arguments.
    */
   boolean is(CommandFlag flag);
+
+  /** Whether the command that was found {@linkplain Command#addsBacklog adds waiting jobs}. */
+  boolean addsBacklog();
 
   /**
    * Checks the current command against the ACL of the session's user. Logs and returns the denial,

@@ -154,7 +154,7 @@ final class RedisLibrary {
       bytes += t.arg(i) instanceof LuaString s ? s.length() : Numbers.MAX_DOUBLE_BYTES;
     }
     if (!calls.begin(bytes)) {
-      return runner.outOfHeapError();
+      return calls.outOfHeapError();
     }
     for (int i = 1; i <= t.count(); i++) {
       Object o = t.arg(i);
@@ -197,8 +197,9 @@ final class RedisLibrary {
     if (noWrites != null) {
       return noWrites;
     }
-    if (spec.is(CommandFlag.DENYOOM) && runner.lacksMemory()) {
-      return runner.excessError();
+    String noMemory = runner.refusalOfMemory(spec);
+    if (noMemory != null) {
+      return noMemory;
     }
     return Objects.requireNonNullElse(
         calls.clusterRefusal(runner.session(), runner.keepsToOneSlot()), "");

@@ -12,6 +12,9 @@ abstract class ScriptProgram {
   final ScriptFlags flags;
   final BusyScript.Kind kind;
 
+  /** Whether a run has put a job, so that later runs are checked before they first write. */
+  boolean putsJobs;
+
   ScriptProgram(String name, LuaFunction function, ScriptFlags flags, BusyScript.Kind kind) {
     this.name = name;
     this.function = function;

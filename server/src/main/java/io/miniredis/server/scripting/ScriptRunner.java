@@ -12,9 +12,13 @@ import io.miniredis.server.engine.keyspace.BusyScript;
 import io.miniredis.server.engine.keyspace.ServerConditions;
 import io.miniredis.server.engine.keyspace.WriteRefusal;
 import io.miniredis.server.engine.memory.MemoryBudget;
+import io.miniredis.server.engine.memory.MemoryPurpose;
+import io.miniredis.server.engine.memory.UnitMemory;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.CommandFlag;
+import io.miniredis.server.engine.spec.CommandGroup;
 import io.miniredis.server.engine.spec.CommandSpec;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Runs scripts and functions, one at a time, for the commands that call them. */
@@ -38,6 +42,7 @@ final class ScriptRunner {
 
   // the command that runs the program
   private @Nullable Call call;
+  private @Nullable ScriptProgram program;
   private boolean readOnly;
   private boolean lacksMemory;
   private boolean wrote;
@@ -104,6 +109,11 @@ final class ScriptRunner {
     Session session = call.session();
     int database = session.database();
     this.call = call;
+    this.program = program;
+    UnitMemory unit = call.script().unit();
+    if (!call.isNested()) {
+      unit.open(call.bytes());
+    }
     wrote = false;
     oneSlot = program.flags.declared() && !program.flags.has(ScriptFlag.ALLOW_CROSS_SLOT_KEYS);
     protocol = 2;
@@ -136,6 +146,10 @@ final class ScriptRunner {
       scriptWatchdog.end();
       rt.unwatch();
       this.call = null;
+      this.program = null;
+      if (!call.isNested()) {
+        unit.close();
+      }
       rt.measureKept();
     }
     converter.write(call.reply(), protocol == 3, value);
@@ -182,6 +196,9 @@ final class ScriptRunner {
         throw ScriptWatchdog.killed();
       }
       wrote = true;
+    }
+    if (spec.group() == CommandGroup.QUEUE && !program().putsJobs) {
+      program().putsJobs = calls().addsBacklog();
     }
     calls().run(c.session(), protocol, c.now());
   }
@@ -231,18 +248,45 @@ final class ScriptRunner {
     return readOnly;
   }
 
-  boolean lacksMemory() {
-    return lacksMemory && !wrote;
+  /** The error line for a command that would begin what the memory may not let end, or null. */
+  @Nullable String refusalOfMemory(CommandSpec spec) {
+    UnitMemory unit = calls().unit();
+    boolean adds = spec.is(CommandFlag.DENYOOM);
+    boolean allowsOom = program().flags.has(ScriptFlag.ALLOW_OOM);
+    String line = null;
+    if (adds && lacksMemory && !wrote) {
+      line = memory.excessError();
+    } else if (unit.hasWritten() || !spec.is(CommandFlag.WRITE) || running().isReplayed()) {
+      return null;
+    } else if (!unit.admit() && !allowsOom) {
+      line = memory.unitError();
+    } else if (adds && program().putsJobs && !hasRoomForJobs()) {
+      line = memory.backlogError();
+    }
+    if (line != null) {
+      unit.refused();
+    }
+    return line;
   }
 
-  /** The error line for a command that lacks memory. */
-  String outOfHeapError() {
-    return memory.outOfHeapError();
+  /** The script's jobs probably come from its arguments, and go to a queue among its keys. */
+  private boolean hasRoomForJobs() {
+    Call c = running();
+    long longest = 0;
+    for (int i = 0; i < c.longArg(2); i++) {
+      longest = Math.max(longest, c.metadata().backlogBytes(3 + i));
+    }
+    return calls().hasRoomForJobs(c.bytes(), longest);
   }
 
-  /** The error line for a command with the flag {@code denyoom} while {@link #lacksMemory}. */
-  String excessError() {
-    return memory.excessError();
+  private ScriptProgram program() {
+    return Objects.requireNonNull(program);
+  }
+
+  /** The heap that the values of the running script may take. */
+  long room() {
+    long room = memory.room(MemoryPurpose.WORKING);
+    return call == null ? room : Math.max(room, call.script().unit().allowance());
   }
 
   /** Sets the protocol of replies to the program. */

@@ -40,10 +40,7 @@ public final class Scripting {
   private @Nullable CjsonLibrary jsonOfFunctions;
 
   Scripting(Engine engine) {
-    rt =
-        new LuaState(
-            Math.min(MAX_MEMORY, engine.memory().limits().largestCopy()),
-            () -> engine.memory().room(MemoryPurpose.WORKING));
+    rt = new LuaState(Math.min(MAX_MEMORY, engine.memory().limits().largestCopy()), this::room);
     rt.whenCaught(value ->
         value instanceof LuaTable t && t.get(ReplyToLua.ERR) instanceof LuaString line
             ? line
@@ -173,6 +170,10 @@ public final class Scripting {
     } catch (CommandError e) {
       return null;
     }
+  }
+
+  private long room() {
+    return runner.room();
   }
 
   // ---- running

@@ -8,6 +8,7 @@ import io.miniredis.testkit.NodeProject;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -58,5 +59,14 @@ class BullMqTest {
             "ok deduplicationAndUpdates");
     assertThat(outcome.status()).isZero();
     assertThat(server.log()).doesNotContain("Exception");
+  }
+
+  @Test
+  void workersDrainAFullServer() {
+    try (MiniRedisProcess full = MiniRedisProcess.start("--maxmemory", "8mb")) {
+      Launcher.Result outcome = project.run("full-server.js", Integer.toString(full.port()));
+
+      assertThat(outcome.output()).isEqualToIgnoringNewLines("drained");
+    }
   }
 }

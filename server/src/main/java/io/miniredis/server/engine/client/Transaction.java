@@ -18,6 +18,8 @@ public final class Transaction {
    */
   public static final int WATCH_BYTES = 280;
 
+  private static final long FRAMING_BYTES = 8; // of the protocol, around an argument
+
   private final List<QueuedCommand> queue = new ArrayList<>();
   private final List<DatabaseKey> watched = new ArrayList<>();
   private boolean open;
@@ -32,6 +34,9 @@ public final class Transaction {
   private boolean queuedScripts;
   private boolean writesOnlyOnMaster;
   private long argumentBytes;
+  private long requestBytes;
+  private boolean grows;
+  private boolean writes;
 
   /** Whether MULTI was called, and neither EXEC nor DISCARD yet. */
   public boolean isOpen() {
@@ -96,10 +101,28 @@ public final class Transaction {
     queuedShards |= shards;
     queuedBytes += command.heapBytes();
     argumentBytes += command.argumentBytes();
+    requestBytes += command.argumentBytes() + FRAMING_BYTES * command.argc();
+    grows |= command.spec().grows;
+    writes |= command.spec().writes;
     queuedFlags |= flags;
     lackingFlags |= ~flags;
     queuedScripts |= command.spec().runsScripts;
     writesOnlyOnMaster |= command.spec().writesOnlyOnMaster();
+  }
+
+  /** About the bytes that the client has sent for the queued commands. */
+  public long requestBytes() {
+    return requestBytes;
+  }
+
+  /** Whether any of the queued commands writes, other than by a script. */
+  public boolean writes() {
+    return writes;
+  }
+
+  /** Whether any of the queued commands may add data, other than by a script. */
+  public boolean grows() {
+    return grows;
   }
 
   /** Whether any of the queued commands runs scripts. */
@@ -161,6 +184,9 @@ public final class Transaction {
     queuedShards = 0;
     queuedBytes = 0;
     argumentBytes = 0;
+    requestBytes = 0;
+    grows = false;
+    writes = false;
     queuedFlags = 0;
     lackingFlags = 0;
     queuedScripts = false;

@@ -762,6 +762,10 @@ public final class DatabaseShard {
         : (bytes - pinnedKeys.valueBytes()) / unpinned * evictable(expiringOnly);
   }
 
+  long backlogBytes() {
+    return pinnedKeys.backlogBytes();
+  }
+
   private boolean isEvictable(int address) {
     return !(records.objectValue(address) instanceof PinnedValue) && !isProtected(address);
   }

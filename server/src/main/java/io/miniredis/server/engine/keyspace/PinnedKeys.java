@@ -14,6 +14,7 @@ final class PinnedKeys {
   private final Set<KeyEntry> keys = new LinkedHashSet<>();
   private int expiring;
   private long valueBytes;
+  private long backlogBytes;
 
   /**
    * The highest ID, such as a job ID, that any deleted value had issued. New values continue after
@@ -29,6 +30,7 @@ final class PinnedKeys {
     if (entry.value instanceof PinnedValue value && keys.add(entry)) {
       expiring += expires ? 1 : 0;
       value.continueIdsAfter(lastRemovedId);
+      value.swapCountedBacklog(0); // it may come from a database that was flushed
     }
   }
 
@@ -36,15 +38,23 @@ final class PinnedKeys {
     if (entry.value instanceof PinnedValue value && keys.remove(entry)) {
       expiring -= expires ? 1 : 0;
       valueBytes -= entry.accounted;
+      backlogBytes -= value.swapCountedBacklog(0);
       lastRemovedId = Math.max(lastRemovedId, value.lastId());
     }
   }
 
   /** Counts a change in the heap size of a key, if its value is pinned. */
   void resized(KeyEntry entry, long deltaBytes) {
-    if (!keys.isEmpty() && entry.value instanceof PinnedValue) {
+    if (!keys.isEmpty() && entry.value instanceof PinnedValue value) {
       valueBytes += deltaBytes;
+      long backlog = value.backlogBytes();
+      backlogBytes += backlog - value.swapCountedBacklog(backlog);
     }
+  }
+
+  /** The sum of {@link PinnedValue#backlogBytes}. */
+  long backlogBytes() {
+    return backlogBytes;
   }
 
   /** The heap size of these keys and their values: the part of a database that is not evictable. */
@@ -74,5 +84,6 @@ final class PinnedKeys {
     expiring = 0;
     lastRemovedId = 0;
     valueBytes = 0;
+    backlogBytes = 0;
   }
 }

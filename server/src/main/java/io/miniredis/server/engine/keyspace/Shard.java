@@ -301,6 +301,16 @@ public final class Shard {
     return bytes;
   }
 
+  /** The bytes of waiting jobs. Without the lock, it may be a moment old. */
+  public long backlogBytes() {
+    long bytes = 0;
+    for (int i = 0; i < used; i++) {
+      DatabaseShard k = databases[i];
+      bytes += k == null ? 0 : k.backlogBytes();
+    }
+    return bytes;
+  }
+
   /** Returns the shard's heap size in bytes as of the last {@link #recount}. Needs no lock. */
   public long counted() {
     return counted;

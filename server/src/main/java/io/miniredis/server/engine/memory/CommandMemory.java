@@ -11,12 +11,14 @@ public final class CommandMemory {
   private final MemoryBudget budget;
   private final MemoryCredit credit;
   private final MemoryWaits waits;
+  private final UnitMemory unit;
   private final MemoryReservation lease; // for large allocations of the running command
   private long reservedForData; // the part of it that will be stored
   private volatile byte[] probe = {}; // a field, so that the compiler keeps the allocation
 
-  CommandMemory(MemoryBudget budget, MemoryCredit credit, MemoryWaits waits) {
+  CommandMemory(MemoryBudget budget, MemoryCredit credit, MemoryWaits waits, UnitMemory unit) {
     this.budget = budget;
+    this.unit = unit;
     this.credit = credit;
     this.waits = waits;
     lease = budget.open(MemoryPurpose.WORKING);
@@ -121,8 +123,9 @@ public final class CommandMemory {
    */
   void require(long stored, long total, MemoryPurpose use) {
     long data = 0;
-    if (use != MemoryPurpose.WORKING) {
-      data = budget.reservedForData.get() + stored - budget.room(use);
+    if (use != MemoryPurpose.WORKING && !unit.covers(reservedForData + stored)) {
+      boolean inUnit = use == MemoryPurpose.GROWTH && unit.allowance() > 0;
+      data = budget.reservedForData.get() + stored - (inUnit ? unit.room() : budget.room(use));
     }
     if (data > 0 || !makeRoom(total, use)) {
       throw waits.refusal(data, total - budget.room(MemoryPurpose.WORKING));
@@ -133,7 +136,7 @@ public final class CommandMemory {
   private boolean makeRoom(long bytes, MemoryPurpose use) {
     return use == MemoryPurpose.REPLICATED
         ? lease.bytes() + bytes <= budget.room(MemoryPurpose.AT_REST)
-        : budget.reclaim(bytes);
+        : budget.reclaim(bytes) || lease.bytes() + bytes < unit.allowance();
   }
 
   /** The bytes that are reserved now. */

@@ -90,6 +90,7 @@ public final class MemoryBudget {
   private final List<LongSupplier> workingParts = new CopyOnWriteArrayList<>();
   final AtomicLong reserved = new AtomicLong(); // by all reservations
   final AtomicLong reservedForData = new AtomicLong(); // the part of it that will be stored
+  final AtomicLong promised = new AtomicLong(); // to running transactions and scripts
   private final InputQueue inputQueue = new InputQueue();
   private final AtomicLong relayed = new AtomicLong();
   private @Nullable SnapshotLimiter snapshots; // set before any command runs
@@ -254,6 +255,11 @@ public final class MemoryBudget {
     return switch (purpose) {
       case EXPENDABLE -> -excess(buffers) - limit() / 8;
       case OPTIONAL -> isCache() ? Long.MAX_VALUE : room(MemoryPurpose.EXPENDABLE);
+      case JOBS, SMALL_QUEUE -> {
+        long jobs = waitingJobs();
+        long free = -excess(0) + displaceable(jobs);
+        yield free - (jobs + free) / 8 - (purpose == MemoryPurpose.JOBS ? (jobs + free) / 64 : 0);
+      }
       case STEP -> disk.hasReserveLeft() ? reserve() - 1 - excess(buffers) : -1;
       case STEP_WITHOUT_BUFFERS -> disk.hasReserveLeft() ? reserve() - 1 - excess(0) : -1;
       case FLOW -> reserve() - excess(reserve()) + evictable();
@@ -288,6 +294,22 @@ public final class MemoryBudget {
 
   private long reserve() {
     return Math.min(limit() / 16, limits.ceiling(MemoryPurpose.STEP) - limits.data());
+  }
+
+  /** What jobs may take from a cache. A few always may, or a full cache would stop every queue. */
+  private long displaceable(long jobs) {
+    long evictable = evictable();
+    long few = Math.min(evictable, limit() / 64) - jobs;
+    return Math.max(0, Math.max(evictable - currentLimit() / 2, few));
+  }
+
+  /** The bytes of the ready and delayed jobs of all queues. */
+  public long waitingJobs() {
+    long bytes = 0;
+    for (Shard shard : shards) {
+      bytes += shard.backlogBytes();
+    }
+    return bytes;
   }
 
   private long evictable() {
@@ -466,6 +488,23 @@ public final class MemoryBudget {
             "OOM command not allowed when used memory > 'jvm_heap_limit' of %d bytes; raise %s",
             currentHeapLimit(),
             limits.setting());
+  }
+
+  /** The error line for a transaction or script that {@link UnitMemory} does not admit. */
+  public String unitError() {
+    return error(
+        "not enough memory left to run all of a script or transaction, so it has not written");
+  }
+
+  /** The error line for a put beyond the room for {@link MemoryPurpose#JOBS}. */
+  public String backlogError() {
+    return String.format(
+        Locale.ROOT,
+        "OOM waiting jobs have used their share of the memory, %d of %d bytes: let workers catch up,"
+            + " delete data, or raise %s",
+        waitingJobs(),
+        currentLimit(),
+        isLimitedByMaxmemory() ? "maxmemory" : limits.setting());
   }
 
   /**

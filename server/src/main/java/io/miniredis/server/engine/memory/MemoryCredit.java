@@ -21,6 +21,7 @@ public final class MemoryCredit {
   private final Shards shards;
   private long credit = -1; // bytes; negative if the budget must be added up
   private long creditOf; // the maxmemory for which the credit was given
+  private boolean jobsFit; // as many as the credits of all loops allow
   private int uncounted; // commands that may still run without a count
   private boolean wroteSeveralKeys; // a command of the running script, which may copy much data
   private long nestedArguments; // of the writes of the running transaction or script
@@ -62,6 +63,20 @@ public final class MemoryCredit {
       }
       default -> budget.room(purpose);
     };
+  }
+
+  /**
+   * Whether waiting jobs may grow by this many bytes.
+   *
+   * @param ofQueue the bytes of the jobs that wait in the same queue
+   */
+  public boolean hasRoomForJobs(long bytes, long ofQueue) {
+    if (jobsFit && bytes <= credit && isAvailable()) {
+      return true;
+    }
+    long room = budget.room(MemoryPurpose.JOBS);
+    jobsFit = room >= MAX_CREDIT * (budget.loops() + 1);
+    return bytes <= room || bytes + ofQueue <= budget.room(MemoryPurpose.SMALL_QUEUE);
   }
 
   private long roomForData() {
@@ -124,6 +139,7 @@ public final class MemoryCredit {
    */
   void renew() {
     creditOf = budget.maxmemory();
+    jobsFit = false;
     budget.disk().store(budget.stored());
     long left = Math.min(budget.room(MemoryPurpose.DATA), budget.room(MemoryPurpose.DEFERRABLE));
     credit = Math.min(Math.floorDiv(left, budget.loops()), MAX_CREDIT);
@@ -176,6 +192,11 @@ public final class MemoryCredit {
       uncounted = 0;
     }
     return counts;
+  }
+
+  /** The bytes by which the running transaction or script has grown the data, as last counted. */
+  long nestedGrowth() {
+    return nestedGrowth;
   }
 
   /**

@@ -14,7 +14,8 @@ import io.miniredis.server.engine.keyspace.Shards;
  *   <li>{@link InputBufferLimiter} lets its connection grow the input buffer, or wait its turn.
  *   <li>{@link MemoryCredit} evicts keys if more than {@code maxmemory} is used.
  *   <li>{@link CommandAdmission} reserves what its arguments can become, once its keys are locked.
- *       Every command passes it: from a client, a transaction, a script or a wait.
+ *       Every command passes it: from a client, a transaction, a script or a wait. {@link
+ *       UnitMemory} admits a transaction or script as a whole.
  *   <li>{@link CommandMemory} takes what its body allocates beyond the arguments.
  *   <li>{@link MemoryWaits} runs it again if 3 or 4 refused it, and eviction or a short wait can
  *       remove the shortfall. It also holds it before 3, while a snapshot lags.
@@ -45,7 +46,8 @@ public record MemoryLimiter(
     MemoryCredit credit,
     CommandAdmission admission,
     CommandMemory reservations,
-    MemoryWaits waits) {
+    MemoryWaits waits,
+    UnitMemory unit) {
 
   /** Creates the memory limiter for one event loop, with all its components. */
   public static MemoryLimiter create(
@@ -59,13 +61,15 @@ public record MemoryLimiter(
       Ticker ticker) {
     MemoryCredit credit = new MemoryCredit(budget, shards, eviction);
     MemoryWaits waits = new MemoryWaits(budget, credit, eviction, snapshots, paused, ticker);
-    CommandMemory reservations = new CommandMemory(budget, credit, waits);
+    UnitMemory unit = new UnitMemory(budget, credit, eviction, conditions);
+    CommandMemory reservations = new CommandMemory(budget, credit, waits, unit);
     return new MemoryLimiter(
         budget,
         new InputBufferLimiter(budget, eviction, snapshots, conditions, ticker),
         credit,
         new CommandAdmission(budget, credit, reservations, waits, eviction, changeLog, conditions),
         reservations,
-        waits);
+        waits,
+        unit);
   }
 }

@@ -20,6 +20,13 @@ public enum MemoryPurpose {
   EXPENDABLE(Measure.LIMIT, 0),
   /** As {@link #EXPENDABLE}, but unlimited while other keys can be evicted. */
   OPTIONAL(Measure.LIMIT, 0),
+  /**
+   * Waiting jobs. They leave an eighth of what other data leaves, and a 64th for {@link
+   * #SMALL_QUEUE}. Evictable keys count as free only beyond half of the limit.
+   */
+  JOBS(Measure.LIMIT, 0),
+  /** All waiting jobs of a queue that has few, so that the backlog of another does not stop it. */
+  SMALL_QUEUE(Measure.LIMIT, 0),
   /** Data of commands with the flag {@code denyoom}. Beyond it, a cache evicts. */
   DATA(Measure.LIMIT, 0),
   /**
@@ -43,8 +50,10 @@ public enum MemoryPurpose {
   LARGE_WRITE(Measure.STORED, 0),
   /** A large {@link #STEP}. */
   LARGE_STEP(Measure.STORED, 4),
-  /** Writes without {@code denyoom}, such as EXPIRE, and those of a transaction or script. */
+  /** Writes without {@code denyoom}, such as EXPIRE, and units in a replication group. */
   GROWTH(Measure.STORED, 8, 8),
+  /** A transaction or script on a single server: see {@link UnitMemory}. */
+  UNIT(Measure.STORED, 13),
   /** What a replica accepts: more than its master, but little enough to be loaded again. */
   REPLICATED(Measure.STORED, 14),
   /** The copies of work that cannot wait, or that can wait until all buffers are gone. */

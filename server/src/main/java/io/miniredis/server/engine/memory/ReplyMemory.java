@@ -21,6 +21,7 @@ public final class ReplyMemory implements ReplySizeLimit {
 
   private final MemoryBudget budget;
   private final CommandMemory reservations;
+  private final UnitMemory unit;
   private final int copies;
   private final long maxSize;
   private final ReplyWriter writer = new ReplyWriter(this);
@@ -31,6 +32,7 @@ public final class ReplyMemory implements ReplySizeLimit {
     this.budget = limiter.budget();
     this.reservations = limiter.reservations();
     this.reserved = budget.open(MemoryPurpose.WORKING);
+    this.unit = limiter.unit();
     this.copies = copies;
     this.maxSize = Math.min(maxSize, budget.limits().largestCopy());
   }
@@ -65,13 +67,15 @@ public final class ReplyMemory implements ReplySizeLimit {
       // A script's copies are made in vain if they overdraw, and each may cost a full collection.
       boolean lacksRoom =
           isOverdrawn() || (copies > 1 && budget.room(MemoryPurpose.WORKING) < size * copies);
-      return mayRefuse && lacksRoom ? size - 1 : MemoryBudget.LARGE;
+      return mayRefuse && lacksRoom && size * copies >= unit.allowance()
+          ? size - 1
+          : MemoryBudget.LARGE;
     }
     long wanted = size + MemoryBudget.LARGE;
     long more = Math.max(0, wanted * copies - reserved.bytes());
     boolean fits =
         mayRefuse
-            ? size <= maxSize && budget.reclaim(more)
+            ? size <= maxSize && (budget.reclaim(more) || size * copies < unit.allowance())
             : budget.room(MemoryPurpose.WRITTEN_REPLY) >= more
                 || size * copies <= 2 * MemoryBudget.LARGE;
     if (!fits) {

@@ -133,6 +133,11 @@ final class FlowAdmission {
     return Math.max(MIN_PLENTY, call.memory().limit() / 3);
   }
 
+  /** The free memory above which flows that hold this many bytes are not held back. */
+  private static long level(Call call, long held) {
+    return Math.min(plenty(call), 2 * held);
+  }
+
   /**
    * Returns the free memory in bytes. For a gather, client buffers count as free: its own request
    * could otherwise get it refused each time that it is woken and sent again.
@@ -180,7 +185,7 @@ final class FlowAdmission {
     int quarters = returns ? stage.keptOnReturn() : stage.kept();
     long needed = bytes + quarters * kept / 4;
     if (!fits || (quarters * kept > 0 && free < quarters * kept / 4)) {
-      noteRefusal(call, queue, job, flows.stall(), needed);
+      noteRefusal(call, queue, job, flows.stall(), needed, held);
       return false;
     }
 
@@ -191,7 +196,7 @@ final class FlowAdmission {
       flows.noteStore(root, stage == Stage.RESULT ? bytes : 0, admits);
     }
     if (!admits) {
-      noteRefusal(call, queue, job, flows.stall(), needed);
+      noteRefusal(call, queue, job, flows.stall(), needed, held);
     } else if (stage.stores() || stage == Stage.CHILD) {
       flows.stall().end(); // the root's queue does not see the progress of grandchildren
     }
@@ -203,7 +208,7 @@ final class FlowAdmission {
    * tracked by {@code stall} have long made no progress.
    */
   private static void noteRefusal(
-      Call call, QueueValue queue, QueueJob job, MemoryStall stall, long needed) {
+      Call call, QueueValue queue, QueueJob job, MemoryStall stall, long needed, long held) {
     long now = call.monotonicMillis().now();
     stall.refused(needed, queue.flows().index().waitsForMemory(), now);
     JobParent parent = job.flow().parent();
@@ -217,8 +222,8 @@ final class FlowAdmission {
           OperationReader.shortened(parent == null ? call.arg(1) : Slice.of(parent.root()))
               .replaceAll("\\p{Cntrl}", "?"),
           stall.millis(now) / 1000,
-          // Flows that would fit wait for the turn, which none needs while memory is plenty.
-          largest + (stall.needed() > free ? WARNING_MARGIN : plenty(call)),
+          // Flows that would fit wait for the turn, which none needs above the level of a Request.
+          largest + (stall.needed() > free ? WARNING_MARGIN : level(call, held + largest)),
           free);
     }
   }
@@ -242,7 +247,7 @@ final class FlowAdmission {
               ? known
               : collector.flow().expectedResults(0, flows.lastResult());
       long free = available(call, stage) - bytes;
-      long level = Math.min(plenty(call), 2 * (held + bytes + guessed)) / 8 * stage.eighths;
+      long level = level(call, held + bytes + guessed) / 8 * stage.eighths;
       long now = call.monotonicMillis().now();
       boolean mayDisplace = free >= level / 2 || (stage == Stage.RESUME && flows.isExhausted(now));
       return free - guessed >= level
@@ -327,8 +332,10 @@ final class FlowAdmission {
 
   /** Throws OOM if the flow of a job cannot grow by a step or a result for now. */
   static void admitStore(Call call, QueueValue queue, QueueJob job, Stage stage, long bytes) {
-    if (bytes > FREE_LENGTH && !admits(call, queue, job, stage, bytes)) {
-      throw NO_MEMORY;
+    if (bytes > FREE_LENGTH
+        && !call.memory().isGuaranteed(bytes)
+        && !admits(call, queue, job, stage, bytes)) {
+      throw call.memory().refuse(NO_MEMORY);
     }
   }
 

@@ -24,7 +24,7 @@ import java.nio.ByteBuffer;
  * of payloads, whether the queue was deleted while the client waited (NOQUEUE), the key's type, the
  * token, the ids, that new names are UTF-8, that it is not shut down (QUEUESHUTDOWN), that it has
  * priorities if one is given, that the batch is not larger than MAXSIZE or GROUPSIZE, that there is
- * room.
+ * room in the queue, and in the share of memory for waiting jobs (OOM).
  */
 final class QMPut implements Command {
   static final CommandError COUNT =
@@ -49,6 +49,11 @@ final class QMPut implements Command {
   @Override
   public boolean mayUseReserve(Call call) {
     return QPutOptions.isFollowUp(call, 2, true);
+  }
+
+  @Override
+  public boolean addsBacklog(Call call) {
+    return !mayUseReserve(call);
   }
 
   @Override
@@ -80,6 +85,7 @@ final class QMPut implements Command {
     if (QueueCapacity.blockIfFull(call, queue, options, n)) {
       return;
     }
+    options.admit(call, queue, n);
     options.reserveBatch(call, n);
     if (options.dryRun) {
       call.reply().simple("OK");

@@ -42,7 +42,7 @@ import java.nio.ByteBuffer;
  * <p>Checked in this order: the options in their order, whether the queue was deleted while the
  * client waited (NOQUEUE), the key's type, the token, the id, that new names are UTF-8, that the
  * queue is not shut down (QUEUESHUTDOWN), that it has priorities if one is given, that there is
- * room.
+ * room in the queue, and in the share of memory for waiting jobs (OOM).
  */
 final class QPut implements Command {
   static final CommandSpec Q_PUT =
@@ -64,6 +64,11 @@ final class QPut implements Command {
   @Override
   public boolean mayUseReserve(Call call) {
     return QPutOptions.isFollowUp(call, 3, false);
+  }
+
+  @Override
+  public boolean addsBacklog(Call call) {
+    return !mayUseReserve(call);
   }
 
   @Override
@@ -100,6 +105,7 @@ final class QPut implements Command {
     } else if (QueueCapacity.blockIfFull(call, queue, options, 1)) {
       return;
     }
+    options.admit(call, queue, 1);
     if (options.dryRun) {
       call.reply().simple("OK");
       return;

@@ -26,6 +26,7 @@ final class QPutOptions {
           "ERR the headers of a job must have at most " + JobHeaders.MAX_BYTES + " bytes");
 
   private static final int PUT_BYTES = 64; // of a put in the log, without payload and id
+  private static final int JOB_BYTES = 96; // on the heap, without its payload
   private static final int MAX_PREFIX_LENGTH = 500;
   private static final CommandError PREFIX =
       CommandError.of(
@@ -228,6 +229,14 @@ final class QPutOptions {
     }
     JobHeaders.pack(headers, call.arg(name));
     JobHeaders.pack(headers, call.arg(name + 1));
+  }
+
+  /** Checks that the jobs fit into the share of memory for waiting jobs. Follow-ups are exempt. */
+  void admit(Call call, @Nullable QueueValue queue, long jobs) {
+    if (!followUp) {
+      long each = JOB_BYTES + (headers == null ? 0 : headers.position());
+      call.memory().admitJobs(call.bytes() + jobs * each, queue == null ? 0 : queue.backlogBytes());
+    }
   }
 
   /** Reserves memory for what each job of a batch has besides its payload, such as its headers. */

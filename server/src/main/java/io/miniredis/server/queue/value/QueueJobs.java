@@ -17,6 +17,8 @@ import org.jspecify.annotations.Nullable;
  * wait for their group with the {@link JobGroups}. {@link StartedJobs} go first.
  */
 final class QueueJobs {
+  private static final long MAX_INDEX_BYTES = 256; // per job; tables outlast a backlog
+
   static final long NUMBERS_PER_MILLI = 1000; // more than are possible
 
   /**
@@ -45,6 +47,7 @@ final class QueueJobs {
   private @Nullable LetterIndex letters; // null without dead letters
   final GuardedJobs guarded = new GuardedJobs();
   private long bytes;
+  private long waitingBytes; // the part of it that ready and delayed jobs take
   long clock; // the last logged tick: ready and dead jobs get the same numbers on every server
 
   Recycler recycler = Recycler.NONE;
@@ -107,6 +110,26 @@ final class QueueJobs {
         + (flows == null ? 0 : flows.bytes())
         + (consumers == null ? 0 : consumers.bytes())
         + (g == null ? 0 : g.bytes());
+  }
+
+  /** The heap size of the ready and delayed jobs, with their part of the indexes. */
+  long backlogBytes() {
+    long waiting = count(JobState.READY) + count(JobState.DELAYED);
+    if (waiting == 0) {
+      return 0;
+    }
+    long indexes =
+        byId.bytes()
+            + (heap == null ? 0 : heap.bytes())
+            + (wheel == null ? 0 : wheel.bytes())
+            + (groups == null ? 0 : groups.bytes());
+    return waitingBytes + Math.min(indexes, MAX_INDEX_BYTES * waiting);
+  }
+
+  private void countBytes(QueueJob job, int sign) {
+    long size = sign * job.bytes();
+    bytes += size;
+    waitingBytes += job.isWaiting() ? size : 0;
   }
 
   /** The number of jobs whose id was chosen by the client. */
@@ -356,7 +379,7 @@ final class QueueJobs {
 
   private void insert(QueueJob job) {
     byId.insert(job);
-    bytes += job.bytes();
+    countBytes(job, 1);
     counts[job.state.ordinal()]++;
   }
 
@@ -388,7 +411,7 @@ final class QueueJobs {
     }
     counts[job.state.ordinal()]--;
     scheduled(job, false);
-    bytes -= job.bytes();
+    countBytes(job, -1);
     job.ended = true;
     job.retireTo(recycler);
     guarded.remove(job);
@@ -595,10 +618,10 @@ final class QueueJobs {
   }
 
   private void replaceRecord(QueueJob job, byte[] record) {
-    bytes -= job.bytes();
+    countBytes(job, -1);
     job.retireTo(recycler);
     job.record = record;
-    bytes += job.bytes();
+    countBytes(job, 1);
   }
 
   /**
@@ -944,14 +967,14 @@ final class QueueJobs {
 
   void details(QueueJob job, Consumer<JobDetails> change) {
     beforeChange(job);
-    bytes -= job.bytes();
+    countBytes(job, -1);
     JobDetails details = job.details;
     if (details == null) {
       details = new JobDetails();
       job.details = details;
     }
     change.accept(details);
-    bytes += job.bytes();
+    countBytes(job, 1);
   }
 
   /** Changes a job's steps or parent, and updates the indexes whose order depends on them. */
@@ -1279,7 +1302,9 @@ final class QueueJobs {
     boolean reindexes = state != job.state || state == JobState.READY; // as a new job is
     if (reindexes) {
       unindex(job);
+      countBytes(job, -1);
       job.state = state;
+      countBytes(job, 1);
       index(job);
     }
     countLease(job, true);

@@ -63,6 +63,7 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
   private byte[] deadLetterKey;
   private long linkedHash;
   QueueJobs jobs;
+  private long countedBacklog;
   final QueueStats totals;
   JobHistory history = new JobHistory();
   RepeatingJobRegistry repeats;
@@ -1365,6 +1366,18 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
         + repeats.bytes()
         + (rates == null ? 0 : rates.bytes())
         + history.bytes();
+  }
+
+  @Override
+  public long backlogBytes() {
+    return jobs.backlogBytes();
+  }
+
+  @Override
+  public long swapCountedBacklog(long bytes) {
+    long before = countedBacklog;
+    countedBacklog = bytes;
+    return before;
   }
 
   /**

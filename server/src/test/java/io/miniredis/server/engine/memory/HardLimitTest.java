@@ -317,7 +317,7 @@ class HardLimitTest {
       delimiter = '|',
       value = {
         "XGROUP CREATE k g 0 MKSTREAM | XADD k * f SMALL | XREADGROUP GROUP g c STREAMS k >",
-        "PING | Q.PUT k SMALL | Q.GET k COUNT 10000 NOWAIT",
+        "PING | Q.PUT k SMALL FOLLOWUP | Q.GET k COUNT 10000 NOWAIT",
         "PING | SADD k SMALL% | SPOP k 2000"
       })
   void aConsumerGetsItsBacklogInParts(String begin, String put, String take) {

@@ -214,13 +214,15 @@ class MemoryLimitTest {
   }
 
   @ParameterizedTest
-  @CsvSource({
-    "SET k%s, 5000, 98",
-    "HSET k%s field, 600, 100",
-    "SET k%s, 30000, 71",
-    "RPUSH list %s, 600, 71",
-    "Q.PUT queue%.1s, 600, 71"
-  })
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "SET k%s | 5000 | 98",
+        "HSET k%s field | 600 | 100",
+        "SET k%s | 30000 | 71",
+        "RPUSH list %s | 600 | 71",
+        "EVAL redis.call([[Q.PUT]],KEYS[1],ARGV[1],[[FOLLOWUP]]) 1 queue%.1s | 600 | 71"
+      })
   void dataOutsideTheArenasLeavesRoomForItsGarbage(String write, int length, int percent) {
     LocalEngine local = new LocalEngine(SMALL_HEAP.weighingObjects());
     LocalEngine.Client client = local.client();

@@ -366,6 +366,44 @@ class FlowAdmissionTest {
     }
   }
 
+  @Test
+  void begunFlowsFinishBehindABacklogOfPlainJobs() {
+    run("CONFIG SET maxmemory 8mb; Q.MPUT q VALUES 50" + " report".repeat(50));
+    take("q", 50).forEach(this::handle);
+    String reply = "";
+    while (!reply.startsWith("-")) {
+      reply = client.send("Q.PUT backlog " + "x".repeat(70));
+    }
+    assertThat(reply).startsWith("-OOM waiting jobs");
+
+    for (int second = 0; finished < 50; second++) {
+      assertThat(second).as(() -> client.send("INFO queues")).isLessThan(120);
+      workForASecond(10);
+      run("INCR logins");
+    }
+  }
+
+  @Test
+  void theWarningAsksForWhatTheFlowsNeedIfOneOfThemWouldFit() {
+    run("Q.MPUT q VALUES 100" + " report".repeat(100));
+    take("q", 100).forEach(this::handle);
+    for (int i = 0; client.send("SET other" + i + " " + "x".repeat(1000)).equals("+OK"); i++) {
+      assertThat(i).isLessThan(4000);
+    }
+    TestLogs.takeWarnings();
+    for (int second = 0; second < 100; second++) {
+      workForASecond(0);
+    }
+
+    long needed = neededBytes(TestLogs.takeWarnings().getFirst());
+    assertThat(needed).isLessThan(2 << 20);
+    raiseLimitUntilFree(needed);
+    for (int second = 0; finished < 100; second++) {
+      assertThat(second).as(() -> client.send("INFO queues")).isLessThan(300);
+      workForASecond(10);
+    }
+  }
+
   private void raiseLimitUntilFree(long bytes) {
     MemoryBudget memory = local.engine.memory();
     while (memory.room(MemoryPurpose.FLOW) < bytes) {
