@@ -601,6 +601,24 @@ tests:
               summary: The data on bad-heap takes more than 90 % of its memory limit.
               runbook: https://github.com/mini-redis/mini-redis/blob/main/docs/reference/alerts.md#miniredismemoryalmostfull
       - { eval_time: 40m, alertname: MiniRedisMemoryAlmostFull }
+  - name: MiniRedisBacklogAlmostFull
+    interval: 5m
+    input_series:
+      - { series: 'miniredis_memory_waiting_jobs_bytes{job="mini-redis", instance="bad"}', values: 700x4 100x4 }
+      - { series: 'miniredis_memory_waiting_jobs_room_bytes{job="mini-redis", instance="bad"}', values: 100x4 700x4 }
+      - { series: 'miniredis_memory_used_bytes{job="mini-redis", instance="bad"}', values: 800x9 }
+      - { series: 'miniredis_memory_waiting_jobs_bytes{job="mini-redis", instance="good"}', values: 1x9 }
+      - { series: 'miniredis_memory_waiting_jobs_room_bytes{job="mini-redis", instance="good"}', values: 0x9 }
+      - { series: 'miniredis_memory_used_bytes{job="mini-redis", instance="good"}', values: 800x9 }
+    alert_rule_test:
+      - eval_time: 20m
+        alertname: MiniRedisBacklogAlmostFull
+        exp_alerts:
+          - exp_labels: { severity: warning, job: mini-redis, instance: bad }
+            exp_annotations:
+              summary: The waiting jobs on bad take more than 80 % of their share of the memory.
+              runbook: https://github.com/mini-redis/mini-redis/blob/main/docs/reference/alerts.md#miniredisbacklogalmostfull
+      - { eval_time: 40m, alertname: MiniRedisBacklogAlmostFull }
   # Two members export each queue: "bad" must raise one alert, which then clears.
   - name: MiniRedisQueueNoWorker
     interval: 5m

@@ -291,6 +291,16 @@ groups:
         annotations:
           summary: "The data on {{ $labels.instance }} takes more than 90 % of its memory limit."
           runbook: https://github.com/mini-redis/mini-redis/blob/main/docs/reference/alerts.md#miniredismemoryalmostfull
+      - alert: MiniRedisBacklogAlmostFull
+        # A server that other data has filled has the alerts for its memory.
+        expr: |
+          miniredis_memory_waiting_jobs_room_bytes < miniredis_memory_waiting_jobs_bytes / 4
+            and miniredis_memory_waiting_jobs_bytes > miniredis_memory_used_bytes / 64
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "The waiting jobs on {{ $labels.instance }} take more than 80 % of their share of the memory."
+          runbook: https://github.com/mini-redis/mini-redis/blob/main/docs/reference/alerts.md#miniredisbacklogalmostfull
   # Every member and replica exports the same queues, so these rules take the maximum.
   # The counters of queue="*" jump when queues enter or leave that sum.
   - name: mini-redis-queues

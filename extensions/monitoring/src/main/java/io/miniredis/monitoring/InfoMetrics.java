@@ -36,6 +36,8 @@ final class InfoMetrics {
       gauge memory_limit_bytes maxmemory Memory limit (maxmemory); 0 means no limit.
       gauge memory_heap_limit_bytes jvm_heap_limit Data that the heap can hold, whatever maxmemory is.
       counter memory_pacing_seconds_total jvm_heap_pacing_ms Time for which event loops have waited for the garbage collector to catch up with writes.
+      gauge memory_waiting_jobs_bytes waiting_jobs_bytes Memory of the ready and delayed jobs of all queues.
+      gauge memory_waiting_jobs_room_bytes waiting_jobs_room Memory that further jobs may take; below zero, puts to long queues are refused.
       gauge memory_peak_bytes used_memory_peak Peak memory usage.
       gauge memory_clients_bytes mem_clients_normal Memory of clients and their buffers.
       gauge network_direct_memory_bytes network_direct_memory Off-heap network buffers of the whole JVM.

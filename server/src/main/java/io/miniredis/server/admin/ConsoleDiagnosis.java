@@ -116,6 +116,17 @@ final class ConsoleDiagnosis {
             + ", or choose a maxmemory-policy that evicts keys. Queues are never evicted.";
     long excess = -memory.room(MemoryPurpose.DATA);
     boolean isFull = excess > -REQUEST_BYTES;
+    if (!isFull
+        && memory.waitingJobs() > limit / 64
+        && memory.room(MemoryPurpose.JOBS) < REQUEST_BYTES) {
+      critical(
+          "memory",
+          "Waiting jobs have used their share of the memory",
+          "Puts to long queues get OOM errors, while other writes go on. Add workers, delete jobs, or raise "
+              + (byMaxmemory ? "maxmemory" : memory.setting())
+              + ".");
+      return;
+    }
     if ((!isFull && limit + excess <= limit / 100 * ALMOST_FULL_PERCENT) || canEvict()) {
       return;
     }

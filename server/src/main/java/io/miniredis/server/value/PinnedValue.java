@@ -25,6 +25,12 @@ public interface PinnedValue {
    */
   Metrics metrics(int database, byte[] key, long now);
 
+  /** The part of its heap size that is work which waits, such as ready and delayed jobs. */
+  long backlogBytes();
+
+  /** Remembers the backlog that the keyspace has counted for it, and returns the one before. */
+  long swapCountedBacklog(long bytes);
+
   /** The last id that the value has generated. */
   long lastId();
 

@@ -94,6 +94,8 @@ final class InfoMemory {
         .put("jvm_heap_hard_limit", memoryBudget.hardLimit())
         .put("jvm_heap_room", memoryBudget.room(MemoryPurpose.WORKING))
         .put("jvm_heap_pacing_ms", memoryBudget.pacedMillis())
+        .put("waiting_jobs_bytes", memoryBudget.waitingJobs())
+        .put("waiting_jobs_room", memoryBudget.room(MemoryPurpose.JOBS))
         .zeros(
             "mem_overhead_db_hashtable_rehashing",
             "active_defrag_running",
