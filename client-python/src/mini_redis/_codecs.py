@@ -7,6 +7,8 @@ from typing import Any, Generic, TypeVar
 
 T = TypeVar("T")
 
+_CONTAINERS = (dict, list, tuple)
+
 
 @dataclass(frozen=True)
 class Codec(Generic[T]):
@@ -16,7 +18,28 @@ class Codec(Generic[T]):
     decode: Callable[[bytes], T]
 
 
+def _require_str_keys(value: Any) -> None:
+    """json.dumps would turn the key 1 into "1", and write {1: a, "1": b} with one name twice."""
+    pending, seen = [value], set[int]()
+    while pending:
+        each = pending.pop()
+        if not isinstance(each, _CONTAINERS) or id(each) in seen:  # json.dumps reports a cycle
+            continue
+        seen.add(id(each))
+        if isinstance(each, dict):
+            for key in each:
+                if not isinstance(key, str):
+                    raise TypeError(
+                        f"the keys of a dict must be str in JSON, not {type(key).__name__}:"
+                        " convert them, or use a list of pairs"
+                    )
+            pending += each.values()
+        else:
+            pending += each
+
+
 def _to_json(value: Any) -> bytes:
+    _require_str_keys(value)
     return json.dumps(value, allow_nan=False, separators=(",", ":")).encode()
 
 
