@@ -39,11 +39,12 @@ def transfer_of(amount, fault=None):
     return {"from": 1, "to": 2, "amount": amount, "fault": fault}
 
 
-async def check(handler, fault):
-    """A job ends halfway, and the next one runs on the same thread."""
+async def check(handler, fault, cleans_up=True):
+    """A job ends halfway, and the next one changes the same row."""
     admin.execute("UPDATE accounts SET balance = 0")
     at_bank.clear()
-    async with Queue(f"{handler.__name__}, {fault}", url=URL, max_deliveries=1) as queue:
+    name = f"{handler.__name__}, {fault}, {cleans_up}"
+    async with Queue(name, url=URL, max_deliveries=1) as queue:
         limit = 0.2 if fault == "time limit" else None
         id = await queue.put(transfer_of(1000, fault))
         async with Worker(queue, handler, concurrency=1, grace=0, time_limit=limit):
@@ -53,6 +54,8 @@ async def check(handler, fault):
                 await queue.cancel(id)
             if fault != "stopped":
                 await queue.join()
+        while not cleans_up and in_transaction():
+            await asyncio.sleep(0.01)
         assert not in_transaction(), fault
         if fault == "stopped":
             assert await queue.steps(id) == []
@@ -76,3 +79,5 @@ gc.disable()  # which would roll back what the recipe has left
 for handler in guide["transfer"], guide["pay_out"]:
     for fault in FAULTS:
         asyncio.run(asyncio.wait_for(check(handler, fault), 60))
+for fault in FAULTS:  # without the recipe's decorator
+    asyncio.run(asyncio.wait_for(check(guide["transfer"].__wrapped__, fault, False), 60))

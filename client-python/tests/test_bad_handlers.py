@@ -88,7 +88,7 @@ async def test_after_a_full_heap_the_worker_goes_on_or_exits(server, program, ki
 
 
 @pytest.mark.skipif(sys.platform != "linux", reason="only Linux enforces the memory limit")
-def test_a_thread_that_fills_the_heap_frees_it_and_lives_on():
+def test_a_thread_that_fills_the_heap_frees_it_and_reports_the_error():
     """A thread that dies without memory can keep a lock that every Thread.start needs."""
     command = [sys.executable, Path(__file__).with_name("full_heap.py")]
     subprocess.run(command, check=True, timeout=60)

@@ -55,10 +55,12 @@ class Job(Generic[T]):
 
     def fail(self, error: BaseException | str) -> None:
         """Uses an attempt: the job is retried with backoff, or is dead after its last one."""
+        self._lease.is_given_up = True
         self._on_loop(self._lease.fail, error)
 
     def release(self, delay: float = 0) -> None:
         """Returns the job to its queue, without using an attempt."""
+        self._lease.is_given_up = True
         self._on_loop(self._lease.release, delay)
 
     async def progress(self, percent: int, message: str = "") -> None:

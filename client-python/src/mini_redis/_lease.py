@@ -165,6 +165,8 @@ class Lease:
         self.holder: Holder | None = None
         #: Whether its outcome is undecided.
         self.is_open = True
+        #: Whether the program has failed or released the job. Any thread sets it, without delay.
+        self.is_given_up = False
         self._is_interrupted = False
         self._is_abandoned = False
         #: Done when the server has the outcome, or the lease is lost.
@@ -219,7 +221,13 @@ class Lease:
         return _keep_until_done(self.work, work)
 
     def in_thread(self, function: Callable[..., Any], *args: Any) -> asyncio.Future[Any]:
-        return self.track(self.link.threads.run(function, *args))
+        def has_failed() -> bool:
+            return self.is_given_up or self.is_interrupted
+
+        owner = (self.holder and self.holder.task) or self.ended
+        return self.track(
+            self.link.threads.run(function, *args, has_failed=has_failed, owner=owner)
+        )
 
     async def idle(self) -> None:
         while self.work:

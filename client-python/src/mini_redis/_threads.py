@@ -17,9 +17,12 @@ import weakref
 from collections.abc import Callable
 from typing import Any, NoReturn
 
+from ._collector import Collector
+from ._tracebacks import reachable
+
 _MAX_FRAMES = 40
 
-_Call = tuple[Callable[[], Any], concurrent.futures.Future[Any]]
+_Call = tuple[Callable[[], Any], Callable[[], bool], concurrent.futures.Future[Any]]
 
 _threads = weakref.WeakKeyDictionary[asyncio.Future[Any], threading.Thread]()
 
@@ -41,21 +44,39 @@ class Threads:
 
     An idle thread stays until `close`, since a thread-local connection, such as Django's, would
     outlive it until a garbage collection. So there are as many as calls have ever run at once.
+
+    A thread whose call has failed is retired, since its thread-local state may hold a half-finished
+    transaction that the next call would commit. The Collector then frees that state.
     """
 
     def __init__(self) -> None:
-        self._all: list[_Thread] = []
+        self._all: set[_Thread] = set()
         #: The threads that wait for a call, the most recently used one last.
         self._idle: list[_Thread] = []
+        self._collector = Collector()
+        self._has_retired = False  # since the last wait for retired threads
         self._closed = False
 
-    def run(self, function: Callable[..., Any], *args: Any) -> asyncio.Future[Any]:
+    def run(
+        self,
+        function: Callable[..., Any],
+        *args: Any,
+        has_failed: Callable[[], bool] = lambda: False,
+        owner: asyncio.Future[Any] | None = None,
+    ) -> asyncio.Future[Any]:
+        """Calls the function in a thread, which is retired if it raises.
+
+        `has_failed` says in that thread whether a call that has returned counts as failed too.
+        Once `owner` is done, the exception loses its traceback, which holds the call's variables.
+        """
         outcome: concurrent.futures.Future[Any] = concurrent.futures.Future()
         outcome.set_running_or_notify_cancel()
         future = asyncio.wrap_future(outcome)  # first, so that it overtakes no call of the thread
         thread = _threads[future] = self._take()
+        future.add_done_callback(functools.partial(self._note_end, thread, owner))
         context = contextvars.copy_context()
-        thread.calls.put((functools.partial(context.run, _call, function, args), outcome))
+        call = functools.partial(context.run, _call, function, args)
+        thread.calls.put((call, has_failed, outcome))
         if self._closed:
             thread.calls.put(None)
         return future
@@ -65,15 +86,44 @@ class Threads:
             while not self._closed:
                 if (thread := self._idle.pop()).is_alive():  # it may have died without memory
                     return thread
-        thread = _Thread(self._idle)
+        self._collector.start()
+        try:
+            return self._start()
+        except RuntimeError:  # at a limit of memory or threads, it can only replace a retired one
+            if not self._has_retired:
+                raise
+        self._has_retired = False
+        self._collector.join_retired()
+        return self._start()
+
+    def _start(self) -> "_Thread":
+        thread = _Thread(self._idle, self._collector)
         thread.start()
-        self._all.append(thread)
+        self._all.add(thread)
         return thread
+
+    def _note_end(
+        self, thread: "_Thread", owner: asyncio.Future[Any] | None, call: asyncio.Future[Any]
+    ) -> None:
+        if not thread.is_retired:
+            return
+        self._all.discard(thread)
+        self._has_retired = True
+        self._collector.add(thread)
+
+        def forget_variables(_: object) -> None:
+            if not call.cancelled() and (error := call.exception()):
+                for each in reachable(error):
+                    each.__traceback__ = None
+                self._collector.request()
+
+        if owner:
+            owner.add_done_callback(forget_variables)
 
     async def close(self, timeout: float) -> None:
         """Waits until the idle threads have exited. A busy one exits after its call."""
         self._closed = True
-        idle, deadline = list(self._idle), time.monotonic() + timeout
+        idle, deadline = self._idle + self._collector.close(), time.monotonic() + timeout
         while self._all:
             self._all.pop().calls.put(None)
         # Thread.join would block the event loop while a thread closes its connections.
@@ -82,29 +132,43 @@ class Threads:
 
 
 class _Thread(threading.Thread):
-    """Runs one call after the other, until it gets None."""
+    """Runs one call after the other, until it gets None or a call fails."""
 
-    def __init__(self, idle: list["_Thread"]) -> None:
+    def __init__(self, idle: list["_Thread"], collector: Collector) -> None:
         super().__init__(name="mini-redis-handler", daemon=True)
         self._idle = idle
+        self._collector = collector
+        self.is_retired = False
         self.calls = queue.SimpleQueue[_Call | None]()
 
     def run(self) -> None:
         try:
-            while call := self.calls.get():
+            if self._collector.is_behind:
+                self._collector.collect()
+            while not self.is_retired and (call := self.calls.get()):
                 self._serve(*call)
                 del call  # an idle thread keeps no job alive
         finally:  # also without memory
             with contextlib.suppress(ValueError):
                 self._idle.remove(self)
 
-    def _serve(self, call: Callable[[], Any], outcome: concurrent.futures.Future[Any]) -> None:
+    def _serve(
+        self,
+        call: Callable[[], Any],
+        has_failed: Callable[[], bool],
+        outcome: concurrent.futures.Future[Any],
+    ) -> None:
         report: Callable[[Any], None] = outcome.set_result
         try:
             value = call()
+            self.is_retired = has_failed()
         except BaseException as error:
+            self.is_retired = True
             value, report = error, outcome.set_exception
-        self._idle.append(self)  # first, so that the next job of this slot finds it
+            if isinstance(error, MemoryError):  # the next thread needs memory to start
+                gc.collect()
+        if not self.is_retired:
+            self._idle.append(self)  # first, so that the next job of this slot finds it
         report(value)
 
 
