@@ -659,16 +659,16 @@ tests:
   - name: MiniRedisQueueGroupWaitsTooLong
     interval: 5m
     input_series:
-      - { series: 'miniredis_queue_group_oldest_ready_seconds{job="mini-redis", instance="a", queue="hooks", group="bad"}', values: 400x4 0x4 }
-      - { series: 'miniredis_queue_group_oldest_ready_seconds{job="mini-redis", instance="b", queue="hooks", group="bad"}', values: 400x4 0x4 }
-      - { series: 'miniredis_queue_group_oldest_ready_seconds{job="mini-redis", instance="a", queue="hooks", group="good"}', values: 200x9 }
+      - { series: 'miniredis_queue_group_oldest_ready_seconds{job="mini-redis", instance="a", queue="hooks", group="1"}', values: 400x4 0x4 }
+      - { series: 'miniredis_queue_group_oldest_ready_seconds{job="mini-redis", instance="b", queue="hooks", group="1"}', values: 400x4 0x4 }
+      - { series: 'miniredis_queue_group_oldest_ready_seconds{job="mini-redis", instance="a", queue="hooks", group="2"}', values: 200x9 }
     alert_rule_test:
       - eval_time: 10m
         alertname: MiniRedisQueueGroupWaitsTooLong
         exp_alerts:
-          - exp_labels: { severity: warning, job: mini-redis, queue: hooks, group: bad }
+          - exp_labels: { severity: warning, job: mini-redis, queue: hooks, group: "1" }
             exp_annotations:
-              summary: A job of group bad in queue hooks has waited for more than 5 minutes.
+              summary: "A job of group 1 in queue hooks has waited for more than 5 minutes. A number is the group's rank: INFO queues has its name, in the queue's lines with _oldest."
               runbook: https://github.com/mini-redis/mini-redis/blob/main/docs/reference/alerts.md#miniredisqueuegroupwaitstoolong
       - { eval_time: 40m, alertname: MiniRedisQueueGroupWaitsTooLong }
   - name: MiniRedisQueueDeadJobs

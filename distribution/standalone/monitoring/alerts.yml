@@ -327,7 +327,7 @@ groups:
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: "A job of group {{ $labels.group }} in queue {{ $labels.queue }} has waited for more than 5 minutes."
+          summary: "A job of group {{ $labels.group }} in queue {{ $labels.queue }} has waited for more than 5 minutes. A number is the group's rank: INFO queues has its name, in the queue's lines with _oldest."
           runbook: https://github.com/mini-redis/mini-redis/blob/main/docs/reference/alerts.md#miniredisqueuegroupwaitstoolong
       - alert: MiniRedisQueueDeadJobs
         # The second part covers a queue whose first scrape has dead jobs already.

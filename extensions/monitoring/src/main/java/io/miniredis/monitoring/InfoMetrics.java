@@ -12,8 +12,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * INFO in Prometheus's text format. Label values are names of commands, numbers of databases, usual
- * error codes, and the keys of a limited number of queues, so clients cannot create any number of
- * them.
+ * error codes, the keys of a limited number of queues, and the ranks of their job groups, so
+ * clients cannot create any number of them. The names of job groups have no such bound, and appear
+ * only on request.
  */
 final class InfoMetrics {
   /**
@@ -186,11 +187,12 @@ final class InfoMetrics {
   private static final Pattern QUEUE =
       Pattern.compile("queue(?:\\d+|_others):(.*?),key=(.*)", Pattern.DOTALL); // any name
   private static final Pattern GROUP =
-      Pattern.compile("queue\\d+_(largest|oldest)\\d+:(.*?),group=(.*)", Pattern.DOTALL);
+      Pattern.compile("queue\\d+_(largest|oldest)(\\d+):(.*?),group=(.*)", Pattern.DOTALL);
   private static final Pattern USUAL_CODE = Pattern.compile("[A-Z][A-Z0-9_]{0,31}");
   private static final Pattern DURATION =
       Pattern.compile("(?:cmdstat|latency_percentiles_usec)_(.+?)\\.(calls|usec|p([0-9.]+))");
 
+  private final boolean showsGroupNames;
   private final Map<String, String> fields = new LinkedHashMap<>();
   private final Map<String, Map<String, String>> queues = new LinkedHashMap<>(); // by labels
   private final Map<String, Map<String, String>> members = new LinkedHashMap<>(); // by labels
@@ -199,7 +201,8 @@ final class InfoMetrics {
   private String lastQueue = ""; // its labels; the lines of its groups follow its own
   private final StringBuilder text = new StringBuilder();
 
-  private InfoMetrics(String info) {
+  private InfoMetrics(String info, boolean showsGroupNames) {
+    this.showsGroupNames = showsGroupNames;
     info.lines().filter(line -> line.contains(":")).forEach(this::addField);
   }
 
@@ -207,9 +210,11 @@ final class InfoMetrics {
    * The metrics of INFO's text.
    *
    * @param info lines of {@code name:value}
+   * @param showsGroupNames whether the label {@code group} has a job group's name, or else its rank
+   *     from 1
    */
-  static String of(String info) {
-    InfoMetrics metrics = new InfoMetrics(info);
+  static String of(String info, boolean showsGroupNames) {
+    InfoMetrics metrics = new InfoMetrics(info, showsGroupNames);
     metrics.addVersion();
     TABLE.lines().map(row -> row.split(" ", 4)).forEach(metrics::addRow);
     QUEUES
@@ -234,8 +239,12 @@ final class InfoMetrics {
     }
     Matcher group = GROUP.matcher(line);
     if (group.matches()) {
+      String label =
+          showsGroupNames
+              ? escaped(group.group(4))
+              : Integer.toString(Integer.parseInt(group.group(2)) + 1);
       (group.group(1).equals("largest") ? largestGroups : oldestGroups)
-          .put(lastQueue + ",group=\"" + escaped(group.group(3)) + '"', parts(group.group(2)));
+          .put(lastQueue + ",group=\"" + label + '"', parts(group.group(3)));
       return;
     }
     Matcher member = MEMBER.matcher(line);

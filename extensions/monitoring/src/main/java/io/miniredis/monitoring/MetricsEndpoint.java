@@ -103,7 +103,8 @@ public final class MetricsEndpoint implements AutoCloseable {
   }
 
   private Reply scrape(MonitoredServer server) {
-    return new Reply(200, PROMETHEUS_TEXT, registry.scrape() + InfoMetrics.of(server.info()));
+    String ofInfo = InfoMetrics.of(server.info(), server.showsJobGroupNames());
+    return new Reply(200, PROMETHEUS_TEXT, registry.scrape() + ofInfo);
   }
 
   @Override

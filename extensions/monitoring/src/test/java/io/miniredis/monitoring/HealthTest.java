@@ -42,6 +42,11 @@ class HealthTest {
           }
 
           @Override
+          public boolean showsJobGroupNames() {
+            return false;
+          }
+
+          @Override
           public List<Executor> eventLoops() {
             return List.of();
           }

@@ -8,9 +8,13 @@ import org.junit.jupiter.api.Test;
 
 /** INFO's lines, and the metrics that become of them. */
 class InfoMetricsTest {
+  private static String metrics(String info) {
+    return InfoMetrics.of(info, false);
+  }
+
   @Test
   void aFieldIsASampleWithItsHelpAndType() {
-    assertThat(InfoMetrics.of("# Clients\r\nconnected_clients:3\r\n"))
+    assertThat(metrics("# Clients\r\nconnected_clients:3\r\n"))
         .contains(
             """
             # HELP miniredis_connections Connected clients.
@@ -21,7 +25,7 @@ class InfoMetricsTest {
 
   @Test
   void samplesOfOneMetricShareTheirHeader() {
-    assertThat(InfoMetrics.of("keyspace_hits:2\nkeyspace_misses:1\n"))
+    assertThat(metrics("keyspace_hits:2\nkeyspace_misses:1\n"))
         .contains(
             """
             # TYPE miniredis_keyspace_lookups_total counter
@@ -33,7 +37,7 @@ class InfoMetricsTest {
   @Test
   void aStatusIsOneIfItIsGood() {
     assertThat(
-            InfoMetrics.of(
+            metrics(
                 "rdb_last_bgsave_status:err\naof_last_write_status:ok\nmaster_link_status:up\n"))
         .contains(
             "miniredis_rdb_last_bgsave_status 0.0\n",
@@ -43,12 +47,12 @@ class InfoMetricsTest {
 
   @Test
   void aMissingFieldHasNoMetric() {
-    assertThat(InfoMetrics.of("")).doesNotContain("connections", "log_lines_lost");
+    assertThat(metrics("")).doesNotContain("connections", "log_lines_lost");
   }
 
   @Test
   void databasesAreLabels() {
-    assertThat(InfoMetrics.of("db0:keys=5,expires=1\ndb11:keys=7,expires=0\n"))
+    assertThat(metrics("db0:keys=5,expires=1\ndb11:keys=7,expires=0\n"))
         .contains(
             "miniredis_keys{db=\"0\"} 5.0\nminiredis_keys{db=\"11\"} 7.0\n",
             "miniredis_keys_expiring{db=\"0\"} 1.0\n");
@@ -57,7 +61,7 @@ class InfoMetricsTest {
   @Test
   void theKeyOfAQueueIsNeverReadAsFigures() {
     String info = "queue0:db=0,ready=1,key=b\nqueue1:db=0,ready=2,key=a,ready=7,key=b\n";
-    assertThat(InfoMetrics.of(info + "queue2:db=0,ready=3,key=c\u2028d\n"))
+    assertThat(metrics(info + "queue2:db=0,ready=3,key=c\u2028d\n"))
         .contains(
             "{db=\"0\",queue=\"b\",state=\"ready\"} 1\n",
             "{db=\"0\",queue=\"a,ready=7,key=b\",state=\"ready\"} 2\n",
@@ -65,15 +69,22 @@ class InfoMetricsTest {
   }
 
   @Test
-  void theGroupsOfAQueueHaveItsLabelsAndTheirNames() {
+  void theGroupsOfAQueueHaveItsLabelsAndTheirRanksOrOnRequestTheirNames() {
     String info =
         """
         queue0:db=0,ready=1,key=mail
         queue1:db=2,ready=9,key=hooks
         queue1_largest0:jobs=7,group=a"b,jobs=1,group=c
+        queue1_largest1:jobs=2,group=acme
         queue1_oldest0:oldest_ready_ms=1500,group=acme
         """;
-    assertThat(InfoMetrics.of(info))
+    assertThat(metrics(info))
+        .contains(
+            "queue_group_jobs{db=\"2\",queue=\"hooks\",group=\"1\"} 7\n",
+            "queue_group_jobs{db=\"2\",queue=\"hooks\",group=\"2\"} 2\n",
+            "queue_group_oldest_ready_seconds{db=\"2\",queue=\"hooks\",group=\"1\"} 1.5\n")
+        .doesNotContain("acme", "group=c");
+    assertThat(InfoMetrics.of(info, true))
         .contains(
             "queue_group_jobs{db=\"2\",queue=\"hooks\",group=\"a\\\"b,jobs=1,group=c\"} 7\n",
             "queue_group_oldest_ready_seconds{db=\"2\",queue=\"hooks\",group=\"acme\"} 1.5\n");
@@ -86,7 +97,7 @@ class InfoMetricsTest {
             + "total_failed=4,total_expired=5,total_dead=2,total_stale=0,gathers_waiting=6,no_worker=7"
             + ",stalled_ms=2500,unattended_ms=500";
     assertThat(
-            InfoMetrics.of(
+            metrics(
                 "queues:2\nqueue0:db=1,"
                     + figures
                     + ",key=a\"b\\x0a,c:d=e\n"
@@ -111,7 +122,7 @@ class InfoMetricsTest {
   @Test
   void durationsAreInSeconds() {
     assertThat(
-            InfoMetrics.of(
+            metrics(
                 """
                 cmdstat_config|get:calls=2,usec=1500,usec_per_call=750.00,failed_calls=0
                 latency_percentiles_usec_config|get:p50=0.123,p99.9=7667.711,p50.0=0.123
@@ -128,7 +139,7 @@ class InfoMetricsTest {
   void aHistogramHasCumulativeBucketsInSeconds() {
     DurationHistogram times = new DurationHistogram();
     LongStream.of(125_000, 125_001, 2_000_000_000L, 60_000_000_000L).forEach(times::record);
-    assertThat(InfoMetrics.of("cluster_fsync_duration:" + times.toInfo()))
+    assertThat(metrics("cluster_fsync_duration:" + times.toInfo()))
         .contains(
             "# TYPE miniredis_cluster_fsync_duration_seconds histogram\n",
             "_seconds_bucket{le=\"0.000125\"} 1\n",
@@ -143,7 +154,7 @@ class InfoMetricsTest {
   @Test
   void membersAndAlarmsAreLabels() {
     assertThat(
-            InfoMetrics.of(
+            metrics(
                 """
                 cluster_member0:healthy=0,lag=12,address=::1:7000
                 cluster_alarm_unreachable:active=1
@@ -162,7 +173,7 @@ class InfoMetricsTest {
   @Test
   void errorCodesThatScriptsMakeUpCountAsOne() {
     assertThat(
-            InfoMetrics.of(
+            metrics(
                 "errorstat_ERR:count=4\nerrorstat_my-secret:count=1\nerrorstat_Other:count=2\n"))
         .contains("{code=\"ERR\"} 4.0\n", "{code=\"other\"} 3.0\n")
         .doesNotContain("secret");

@@ -20,6 +20,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -93,6 +95,36 @@ class MetricsEndpointTest {
     assertThat(reply.headers().firstValue("Content-Type"))
         .hasValue("text/plain; version=0.0.4; charset=utf-8");
     assertThat(reply.body().lines()).isNotEmpty().allMatch(LINE.asMatchPredicate());
+  }
+
+  @Test
+  void jobGroupsThatComeAndGoShowNoNamesAndAddNoSeries() {
+    Set<String> series = new TreeSet<>();
+    for (int round = 0; round < 4; round++) {
+      client.send("DEL", "orders");
+      for (int i = 0; i < 7; i++) {
+        client.send("Q.PUT", "orders", "x", "GROUP", "customer" + round + i + "@example.com");
+      }
+      awaitMetric("miniredis_queue_group_jobs{db=\"0\",queue=\"orders\",group=\"5\"} 1");
+      List<String> lines = metrics();
+      assertThat(lines).noneMatch(line -> line.contains("example.com"));
+      lines.stream()
+          .filter(line -> line.startsWith("miniredis_queue_group_"))
+          .forEach(line -> series.add(line.substring(0, line.lastIndexOf(' '))));
+    }
+    assertThat(series).hasSize(10);
+  }
+
+  @Test
+  void oneSettingShowsTheNamesOfJobGroups() {
+    String series = "miniredis_queue_group_jobs{db=\"0\",queue=\"orders\",group=";
+    client.send("Q.PUT", "orders", "x", "GROUP", "acme");
+    assertThat(client.send("INFO", "queues")).containsPattern("queue0_oldest0:.*,group=acme");
+
+    assertThat(client.send("CONFIG", "SET", "metrics-job-group-names", "yes")).isEqualTo("+OK");
+    awaitMetric(series + "\"acme\"} 1");
+    client.send("CONFIG", "SET", "metrics-job-group-names", "no");
+    assertThat(metrics()).contains(series + "\"1\"} 1").noneMatch(line -> line.contains("acme"));
   }
 
   /** The rules of {@code promtool check metrics}. */

@@ -60,6 +60,11 @@ public record MonitoredEngine(
   }
 
   @Override
+  public boolean showsJobGroupNames() {
+    return server.engine().config().isOn(Settings.METRICS_JOB_GROUP_NAMES);
+  }
+
+  @Override
   public List<Executor> eventLoops() {
     return network.eventLoops();
   }

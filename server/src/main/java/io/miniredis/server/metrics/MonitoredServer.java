@@ -13,6 +13,9 @@ public interface MonitoredServer {
   /** Figures in the format of INFO: lines of {@code name:value}. */
   String info();
 
+  /** Whether the metrics may show the names of job groups, which are often those of customers. */
+  boolean showsJobGroupNames();
+
   /** The event loops that run commands. */
   List<Executor> eventLoops();
 

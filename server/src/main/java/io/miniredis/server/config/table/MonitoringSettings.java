@@ -138,6 +138,10 @@ public interface MonitoringSettings {
           .text("metrics-bind", "127.0.0.1", "an address", SettingValidators::httpAddress)
           .with(IMMUTABLE, HIDDEN, EFFECTIVE);
 
+  /** Label the metrics of job groups with their names instead of their ranks. */
+  Setting<Boolean> METRICS_JOB_GROUP_NAMES =
+      OBSERVING.bool("metrics-job-group-names", false).with(EFFECTIVE);
+
   /** Port of the console in a browser; 0 disables it. */
   Setting<Integer> CONSOLE_PORT =
       OBSERVING.integer("console-port", 0, 0, 65535).with(IMMUTABLE, HIDDEN, EFFECTIVE);

@@ -110,6 +110,7 @@ class SettingsTest {
           "console-port",
           "console-trusted-proxies",
           "metrics-bind",
+          "metrics-job-group-names",
           "metrics-port",
           "rdb-skip-unsupported-keys",
           "server-cpulist",
