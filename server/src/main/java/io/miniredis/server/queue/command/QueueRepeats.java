@@ -9,6 +9,7 @@ import io.miniredis.server.queue.cron.InvalidCronException;
 import io.miniredis.server.queue.value.CommandOperations;
 import io.miniredis.server.queue.value.QueueEvents;
 import io.miniredis.server.queue.value.QueueJob;
+import io.miniredis.server.queue.value.QueueOperations;
 import io.miniredis.server.queue.value.QueueOrder;
 import io.miniredis.server.queue.value.QueueValue;
 import io.miniredis.server.queue.value.RepeatSchedule;
@@ -61,7 +62,7 @@ final class QueueRepeats {
     boolean ifMissing = (end - FIRST_OPTION) % 2 == 1 && call.argIs(end - 1, "NX");
     Request request = request(call, ifMissing ? end - 1 : end);
     RepeatSchedule schedule = request.schedule;
-    schedule.requireFeatures(call);
+    QueueOperations.REPEAT.requireFeatures(call, schedule);
     QueueValue present = call.find(1, QueueValue.TYPE);
     NewNames.checkSchedule(present, call.arg(2));
     NewNames.checkGroup(present, schedule.groupName());

@@ -813,6 +813,12 @@ public final class QueueOperations {
           "REPEAT name payload every cron runs-missed group priority at [id]", QueueEvents.REPEAT);
     }
 
+    /** Refuses a schedule that not all members of the group can read. */
+    public void requireFeatures(Call call, RepeatSchedule schedule) {
+      String feature = "A step of 60 or 24, or a range up to SUN, in five cron fields";
+      call.requireFeatures(schedule.featureVersion(), feature);
+    }
+
     /**
      * Creates or replaces a repeating job, and schedules its next run as {@link Next#apply} does.
      */
@@ -846,7 +852,7 @@ public final class QueueOperations {
       boolean runsMissed = in.number(0, 1) == 1;
       String group = in.word().toString();
       RepeatSchedule schedule = new RepeatSchedule(every, cron, runsMissed, group, in.number());
-      schedule.requireFeatures(in.call());
+      requireFeatures(in.call(), schedule);
       long at = in.time();
       apply(in.call(), in.queue(), name, payload, schedule, at, pending(in), now(in.call()));
     }

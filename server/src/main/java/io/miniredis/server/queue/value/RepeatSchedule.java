@@ -1,6 +1,5 @@
 package io.miniredis.server.queue.value;
 
-import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.spec.FeatureVersion;
 import io.miniredis.server.queue.cron.CronExpression;
 import io.miniredis.server.value.bytes.Slice;
@@ -27,12 +26,6 @@ public record RepeatSchedule(
     return expression != null && expression.hasExtendedSyntax()
         ? FeatureVersion.EXTENDED_CRON
         : FeatureVersion.FIRST;
-  }
-
-  /** Refuses this schedule if not all members of the group can read it. */
-  public void requireFeatures(Call call) {
-    call.requireFeatures(
-        featureVersion(), "A step of 60 or 24, or a range up to SUN, in five cron fields");
   }
 
   public Slice groupName() {
