@@ -22,7 +22,6 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.LoggerFactory;
 
 /**
  * Imports the initial data of {@code MiniRedis.Builder.load}. The format is detected by the
@@ -33,8 +32,6 @@ import org.slf4j.LoggerFactory;
 public final class DataImport {
   private static final int HEAD = 4096;
   private static final String AOF_DIRECTORY = "appendonlydir";
-  private static final String COMMENT_RULE =
-      "a comment must be on a line of its own. If the # is data, put it in quotes";
   private static final Pattern MANIFEST =
       Pattern.compile("(?:#[^\n]*\n)*file \\S+ seq \\d+ type [bih].*", Pattern.DOTALL);
   private static final Pattern COMMANDS =
@@ -131,7 +128,6 @@ public final class DataImport {
   private void loadText(Path file) throws IOException {
     List<TextFile.Line> lines = TextFile.lines(file);
     InlineParser parser = new InlineParser();
-    int firstLineWithHash = 0;
     try (InternalClient client = new InternalClient(engine)) {
       for (TextFile.Line line : lines) {
         if (line.isBlankOrComment()) {
@@ -141,37 +137,21 @@ public final class DataImport {
         if (problem != null) {
           throw new IOException(file + ":" + line.number() + ": " + problem);
         }
-        if (firstLineWithHash == 0 && parser.firstHash() >= 0) {
-          firstLineWithHash = line.number();
-        }
       }
       if (client.isInTransaction()) {
         throw new IOException(file + ":" + lines.size() + ": MULTI without EXEC");
       }
     }
-    if (firstLineWithHash > 0) {
-      LoggerFactory.getLogger(DataImport.class)
-          .warn(
-              "{}:{}: a word that starts with # was loaded as data: {}",
-              file,
-              firstLineWithHash,
-              COMMENT_RULE);
-    }
   }
 
-  /**
-   * Runs a line, and returns its error. A word such as {@code #fff} is data, as in redis-cli, but a
-   * lone {@code #} before further words is far more likely a comment.
-   */
+  /** Runs a line, and returns its error. */
   private static @Nullable String run(InternalClient client, InlineParser parser, byte[] line) {
     int count = parser.split(line, 0, line.length);
-    if (parser.firstLoneHash() >= 0 && parser.firstLoneHash() != count - 1) {
-      return COMMENT_RULE;
+    String mistake = SeedLines.mistakeIn(line, parser, count);
+    if (mistake != null) {
+      return mistake;
     }
-    String problem =
-        count < 0
-            ? "unbalanced quotes"
-            : client.run(IntStream.range(0, count).mapToObj(parser::copyOfWord).toList());
-    return problem == null || parser.firstHash() < 0 ? problem : problem + "; " + COMMENT_RULE;
+    String error = client.run(IntStream.range(0, count).mapToObj(parser::copyOfWord).toList());
+    return error == null ? null : error + SeedLines.hintFor(line);
   }
 }

@@ -6,12 +6,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.miniredis.server.MiniRedis;
 import io.miniredis.server.testing.TestLogs;
+import io.miniredis.testkit.TestClient;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Text files of commands, as people write them. */
@@ -38,6 +40,8 @@ class SeedFileTest {
         "RPUSH l a b\t## two items",
         "RPUSH l #fff # white",
         "RPUSH l a # Anna's",
+        "RPUSH customers Anna Bob #regulars",
+        "RPUSH l a #",
         "SET k v #greeting"
       })
   void aCommentAfterACommandIsRefused(String line) {
@@ -55,15 +59,36 @@ class SeedFileTest {
     }
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "SET\u00a0k\u00a0v|U+00A0 (no-break space) does not separate words",
+        "RPUSH l Anna\u00a0Bob|U+00A0 (no-break space) does not separate words",
+        "RPUSH l \"it's\" a\u202fb|U+202F (narrow no-break space) does not separate words",
+        "\u00a0# customers|U+00A0 (no-break space) does not separate words",
+        "RPUSH l \"a\"\u00a0b|unbalanced quotes; the line contains U+00A0",
+        "RPUSH l \u201cAnna Smith\u201d|U+201C (left double quotation mark) does not quote",
+        "\ufeffSET k v|the line contains U+FEFF (byte order mark)"
+      })
+  void aCharacterThatOnlyLooksLikeSyntaxIsNamed(String line, String cause) {
+    assertThatThrownBy(() -> start("PING\n" + TestClient.utf8(line)).close())
+        .hasMessageContainingAll("seed.redis:2: ", cause);
+  }
+
   @Test
-  void aWordThatStartsWithAHashIsDataAndGetsOneWarning() throws IOException {
-    try (MiniRedis server = start("RPUSH l #fff a\nRPUSH l #")) {
+  void inQuotesOrWithinAWordSuchCharactersAreData() throws IOException {
+    String line = "RPUSH l \"\\\"1\u00a0kg\" '\u201ca\u201d' O\u2019Neil a\u200db \"#fff\"";
+    try (MiniRedis server = start(TestClient.utf8(line))) {
       assertThat(server.execute("LRANGE", "l", "0", "-1").texts())
-          .containsExactly("#fff", "a", "#");
-      assertThat(TestLogs.takeWarnings())
-          .singleElement()
-          .asString()
-          .contains("seed.redis:1: a word that starts with # was loaded as data");
+          .containsExactly("\"1\u00a0kg", "\u201ca\u201d", "O\u2019Neil", "a\u200db", "#fff");
+    }
+  }
+
+  @Test
+  void aQuotedValueMayBeLong() throws IOException {
+    try (MiniRedis server = start("SET k \"" + "a\\n".repeat(100_000) + "\"")) {
+      assertThat(server.execute("STRLEN", "k").number()).isEqualTo(200_000);
     }
   }
 }

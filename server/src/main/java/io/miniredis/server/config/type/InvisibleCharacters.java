@@ -13,10 +13,14 @@ public final class InvisibleCharacters {
 
   /** Whether a code point is a space of any kind, or a control or format character. */
   public static boolean contains(int point) {
-    return Character.isSpaceChar(point)
+    return isSpace(point)
         || Character.isISOControl(point)
-        || Character.getType(point) == Character.FORMAT
-        || point == LATIN_1_NO_BREAK_SPACE;
+        || Character.getType(point) == Character.FORMAT;
+  }
+
+  /** Whether a code point is a space of any kind. A tab is a control character. */
+  public static boolean isSpace(int point) {
+    return Character.isSpaceChar(point) || point == LATIN_1_NO_BREAK_SPACE;
   }
 
   /** Describes such a character: {@code U+00A0 (no-break space)}. */
