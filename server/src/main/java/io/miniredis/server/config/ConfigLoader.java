@@ -3,7 +3,9 @@ package io.miniredis.server.config;
 import io.miniredis.protocol.Docs;
 import io.miniredis.server.config.table.Setting;
 import io.miniredis.server.config.table.Settings;
+import io.miniredis.server.config.type.ArgumentSplitter;
 import io.miniredis.server.config.type.SettingType;
+import io.miniredis.server.config.type.SurrogateEscape;
 import io.miniredis.server.settings.ConfigException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -141,11 +143,20 @@ final class ConfigLoader {
     }
   }
 
+  /** As in Redis, the only argument of a list is split like a line, unlike that of CONFIG SET. */
   private static List<String> arguments(SettingType<?> settingType, List<String> args) {
     if (args.isEmpty() || args.size() > 1 && !settingType.manyArguments()) {
       throw new ConfigException("wrong number of arguments");
     }
-    return args.size() == 1 ? settingType.arguments(args.get(0)) : args;
+    if (args.size() > 1 || !settingType.manyArguments()) {
+      return args;
+    }
+    List<String> words = ArgumentSplitter.split(SurrogateEscape.encode(args.getFirst()));
+    if (words == null) {
+      throw new ConfigException(
+          "unbalanced quotes. Close the quote, or put a word that contains one in double quotes");
+    }
+    return words;
   }
 
   private static String warning(ConfigDirective directive, String problem) {

@@ -15,6 +15,8 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The command line, in redis-server's syntax. */
 class CommandLineTest {
@@ -169,5 +171,43 @@ class CommandLineTest {
   void aLineSaveWithoutAValueMeansNoSavePoints() throws IOException {
     Path file = Files.writeString(dir.resolve("redis.conf"), "save 1 1\nsave\n");
     assertThat(config(file.toString()).get(Settings.SAVE)).isEmpty();
+  }
+
+  /** Compose and Testcontainers pass quotes on, since no shell removes them. */
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      value = {
+        "save|\"\"|``",
+        "save|''|``",
+        "save|`900 1 `|900 1",
+        "save|` \"900\"\t '1'`|900 1",
+        "bind|\"127.0.0.1\"|127.0.0.1",
+        "oom-score-adj-values|`\"1\" 2  3 `|1 2 3",
+        "latency-tracking-info-percentiles|\"\"|``",
+        "console-hosts|\"a.example\" 'b.example'|a.example b.example"
+      })
+  void theOnlyArgumentOfAListIsSplitLikeALine(String name, String argument, String value) {
+    assertThat(config("--" + name, argument).match(List.of(name)))
+        .containsExactly(new Config.Pair(name, value));
+  }
+
+  @Test
+  void elsewhereQuotesAreCharacters() {
+    assertThat(config("--masterauth", "\"\"").get(Settings.MASTERAUTH)).isEqualTo("\"\"");
+    assertThatExceptionOfType(ConfigException.class)
+        .isThrownBy(() -> config("--save", "\"900\"", "\"1\""))
+        .withMessageEndingWith("Invalid save parameters");
+    assertThatExceptionOfType(ConfigException.class)
+        .isThrownBy(() -> config().set(List.of(new Config.Pair("save", "\"\"")), true, false))
+        .withMessageEndingWith("Invalid save parameters");
+  }
+
+  @Test
+  void anOpenQuoteInAListIsNamed() {
+    assertThatExceptionOfType(ConfigException.class)
+        .isThrownBy(() -> config("--save", "\"900 1"))
+        .withMessageContaining("unbalanced quotes");
   }
 }

@@ -29,9 +29,15 @@ public final class StringListType extends SettingType<List<String>> {
     return String.join(" ", value);
   }
 
+  /** A start splits the only argument of a list once more, so that may need quotes of its own. */
   @Override
   public List<List<String>> lines(List<String> value) {
-    return List.of(value.isEmpty() ? List.of("") : value);
+    if (value.size() != 1) {
+      return List.of(value.isEmpty() ? List.of("") : value);
+    }
+    String word = value.getFirst();
+    boolean staysWhole = value.equals(ArgumentSplitter.split(SurrogateEscape.encode(word)));
+    return List.of(staysWhole ? value : List.of(ArgumentSplitter.quoted(word)));
   }
 
   @Override
