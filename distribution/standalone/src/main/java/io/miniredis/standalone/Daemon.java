@@ -141,6 +141,7 @@ final class Daemon {
           write(out, argument);
         }
         out.writeBoolean(directive.isOfConfigFile());
+        write(out, directive.valueFile());
       }
     } catch (IOException e) {
       daemon.destroy(); // it has exited already, and its output says why
@@ -159,7 +160,7 @@ final class Daemon {
         for (int words = in.readInt(); words > 0; words--) {
           args.add(read(in));
         }
-        directives.add(new ConfigDirective(where, name, args, in.readBoolean()));
+        directives.add(new ConfigDirective(where, name, args, in.readBoolean(), read(in)));
       }
       Config config = new Config(file.isEmpty() ? null : Path.of(file));
       config.load(directives);

@@ -143,5 +143,6 @@ public final class AclFile {
       throw FileErrors.at(file, e);
     }
     users.markStored(saved);
+    SavedUsers.warnIfNextStartFails(config, saved);
   }
 }

@@ -3,7 +3,6 @@ package io.miniredis.server.acl;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.ConfigDirective;
 import io.miniredis.server.config.table.Settings;
-import io.miniredis.server.config.type.SurrogateEscape;
 import io.miniredis.server.settings.ConfigException;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -84,19 +83,39 @@ public final class InitialUsers {
     return new ConfigException(where + "user: " + why);
   }
 
-  /** A definition of the default user wins, so a changed password might revoke nothing. */
-  public static void warnIfRequirepassIsOverridden(Config config, Users users) {
+  /**
+   * Checks, after {@link #load}, that the default user accepts {@code requirepass}. Its definition
+   * wins, so a changed {@code requirepass} would revoke nothing.
+   *
+   * @param isMember only warns, since the Raft log decides about a member's users
+   * @throws ConfigException if the default user is enabled, and refuses that password
+   */
+  public static void checkRequirepass(Config config, Users users, boolean isMember) {
     String password = config.get(Settings.REQUIREPASS);
-    UserPermissions permissions = users.defaultUser().userPermissions();
-    if (!password.isEmpty()
-        && permissions.on()
-        && !permissions
-            .passwords()
-            .equals(List.of(PasswordHash.hash(SurrogateEscape.encode(password))))) {
+    User user = users.defaultUser();
+    if (user.refuses(password)) {
+      String problem =
+          "requirepass has no effect, since the default user in "
+              + placeOfDefaultUser(config)
+              + " does not accept that password. Replace the passwords in that definition with"
+              + " '>' and the one of requirepass, or remove either the definition or requirepass";
+      if (!isMember) {
+        throw new ConfigException(problem);
+      }
+      LoggerFactory.getLogger(InitialUsers.class).warn(problem);
+    } else if (!password.isEmpty()
+        && user.isOn()
+        && user.userPermissions().passwords().size() > 1) {
       LoggerFactory.getLogger(InitialUsers.class)
           .warn(
-              "requirepass has no effect: the line 'user default' in the configuration or in the"
-                  + " aclfile sets other passwords. Change the password in that line");
+              "The default user in {} accepts other passwords besides requirepass. Remove them"
+                  + " there when no client needs them any more",
+              placeOfDefaultUser(config));
     }
+  }
+
+  private static String placeOfDefaultUser(Config config) {
+    ConfigDirective definition = SavedUsers.definitions(config.directives()).get(Users.DEFAULT);
+    return definition == null ? config.path(Settings.ACLFILE) : definition.place();
   }
 }

@@ -1,5 +1,6 @@
 package io.miniredis.server.acl;
 
+import io.miniredis.server.config.type.SurrogateEscape;
 import io.miniredis.server.value.bytes.Slice;
 import java.util.Arrays;
 import java.util.Collections;
@@ -52,6 +53,14 @@ public final class User {
   /** Whether this is a default user with which new connections need no authentication. */
   boolean isOpenDefault() {
     return name.equals(Users.DEFAULT) && needsNoPassword();
+  }
+
+  /** Whether the user is enabled, but not for this value of {@code requirepass}, if it is set. */
+  boolean refuses(String requirepass) {
+    UserPermissions permissions = userPermissions();
+    return !requirepass.isEmpty()
+        && permissions.on()
+        && !permissions.accepts(Slice.of(SurrogateEscape.encode(requirepass)));
   }
 
   /** Whether the user has the rule {@code nopass}, enabled or not. */

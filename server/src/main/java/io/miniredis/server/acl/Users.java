@@ -308,7 +308,11 @@ public final class Users {
 
   /** The default user's permissions if only {@code requirepass} is set. */
   private UserPermissions configured() {
-    String password = config.get(Settings.REQUIREPASS);
+    return configured(config.get(Settings.REQUIREPASS));
+  }
+
+  /** The default user's permissions if only {@code requirepass} is set, to this value. */
+  UserPermissions configured(String password) {
     List<String> hashes =
         password.isEmpty()
             ? List.of()

@@ -274,7 +274,9 @@ public final class Config {
    */
   public List<ConfigDirective> directivesOfNextStart() {
     try {
-      return file != null && Files.isRegularFile(file) ? withFile(ConfigFile.read(file)) : loaded;
+      return file != null && Files.isRegularFile(file)
+          ? withFile(ConfigFile.read(file))
+          : loaded.stream().map(EnvironmentSettings::readAgain).toList();
     } catch (ConfigException e) {
       return loaded;
     }
@@ -285,6 +287,7 @@ public final class Config {
     loaded.stream().filter(EnvironmentSettings::isDefault).forEach(next::add);
     next.addAll(ofFile);
     loaded.stream().filter(ConfigDirective::overridesFile).forEach(next::add);
+    next.replaceAll(EnvironmentSettings::readAgain);
     return next;
   }
 
@@ -318,7 +321,7 @@ public final class Config {
       byte[] old = isMember || Files.exists(file) ? TextFile.read(file) : new byte[0];
       StoredUsers users = isMember ? null : storedUsers;
       SettingValues now = values.copy();
-      if (users != null && users.linesOpenDefaultUser()) {
+      if (users != null && users.contradictRequirepass()) {
         now.reset(Settings.REQUIREPASS); // it is not in force, and a start refuses the two together
       }
       ConfigFile.write(

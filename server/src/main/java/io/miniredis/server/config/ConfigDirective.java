@@ -14,9 +14,10 @@ import java.util.Locale;
  * @param args the other words
  * @param isOfConfigFile whether it is in the server's configuration file or in one that this
  *     includes, and so may have changed by the next start
+ * @param valueFile the file from which a {@code _FILE} variable has its value; otherwise empty
  */
 public record ConfigDirective(
-    String where, String name, List<String> args, boolean isOfConfigFile) {
+    String where, String name, List<String> args, boolean isOfConfigFile, String valueFile) {
   public ConfigDirective {
     name = name.toLowerCase(Locale.ROOT);
     args = List.copyOf(args);
@@ -24,7 +25,7 @@ public record ConfigDirective(
 
   /** A directive from another source than the configuration file. */
   public ConfigDirective(String where, String name, List<String> args) {
-    this(where, name, args, false);
+    this(where, name, args, false, "");
   }
 
   /** Returns the {@code user} directives, in order. */

@@ -156,7 +156,8 @@ public final class ConfigFile {
             where + ": unbalanced quotes in '" + visible(line.bytes()) + "'" + hint);
       }
       ConfigDirective directive =
-          new ConfigDirective(where, words.get(0), words.subList(1, words.size()), isOfConfigFile);
+          new ConfigDirective(
+              where, words.get(0), words.subList(1, words.size()), isOfConfigFile, "");
       if (endsInComment(directive)) {
         throw directive.error(directive.name() + ": " + COMMENT_RULE);
       }

@@ -101,7 +101,7 @@ public final class EnvironmentSettings {
                   + " is empty. Write the secret into it, or unset the variable to run without "
                   + target);
         }
-        return new ConfigDirective(variable, named, List.of(content));
+        return new ConfigDirective(variable, named, List.of(content), false, value);
       }
     }
     List<String> words = ArgumentSplitter.split(SurrogateEscape.encode(value));
@@ -119,7 +119,23 @@ public final class EnvironmentSettings {
 
   /** Whether a directive of this setting has its secret from a {@code _FILE} variable. */
   static boolean isSecretFromFile(Setting<?> setting, ConfigDirective directive) {
-    return setting.secret() && directive.where().endsWith(FILE);
+    return setting.secret() && !directive.valueFile().isEmpty();
+  }
+
+  /**
+   * Returns a directive with the current content of its {@code _FILE}. Any other stays as it is,
+   * and so does one whose file is unreadable or blank now. Blocks on the disk.
+   */
+  static ConfigDirective readAgain(ConfigDirective directive) {
+    String file = directive.valueFile();
+    try {
+      String content = file.isEmpty() ? "" : content(directive.where(), file);
+      return content.isBlank()
+          ? directive
+          : new ConfigDirective(directive.where(), directive.name(), List.of(content), false, file);
+    } catch (ConfigException e) {
+      return directive;
+    }
   }
 
   /** Whether a directive is one of the {@link #defaults}. */

@@ -14,11 +14,15 @@ public interface StoredUsers {
    */
   @Nullable List<String> lines(List<ConfigDirective> included);
 
-  /** Whether those lines let clients in without a password, whatever {@code requirepass} says. */
-  boolean linesOpenDefaultUser();
+  /**
+   * Whether a start would refuse {@code requirepass} beside the users: the default user is enabled
+   * and refuses that password, or its line lets clients in without one.
+   */
+  boolean contradictRequirepass();
 
   /**
-   * Checks that a start with these directives succeeds, and revives no deleted user.
+   * Checks that a start with these directives succeeds, and revives no deleted user and no revoked
+   * password.
    *
    * @throws ConfigException with the place to change
    */

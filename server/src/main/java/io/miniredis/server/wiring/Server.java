@@ -153,9 +153,7 @@ public final class Server implements ServerControl, AutoCloseable {
 
   private void loadUsers() {
     InitialUsers.load(options.config, engine.users());
-    if (!options.isMember()) {
-      InitialUsers.warnIfRequirepassIsOverridden(options.config, engine.users());
-    }
+    InitialUsers.checkRequirepass(options.config, engine.users(), options.isMember());
   }
 
   /** Loads the seed files, the server's own files, or the log of its group. */

@@ -3,6 +3,7 @@ package io.miniredis.server.acl;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.miniredis.server.EmbeddedCluster;
 import io.miniredis.server.EngineAccess;
 import io.miniredis.server.MiniRedis;
 import io.miniredis.server.config.CommandLine;
@@ -249,11 +250,21 @@ class InitialUsersTest {
     }
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {">old", ">new"})
-  void aPasswordThatALineOverridesCausesAWarning(String second) {
-    start(Map.of(), "--requirepass", "new", "--user", "default", "on", ">old", second).close();
+  @Test
+  void aPasswordBesideRequirepassCausesAWarning() {
+    start(Map.of(), "--requirepass", "new", "--user", "default", "on", ">old", ">new").close();
 
+    assertThat(TestLogs.takeWarnings())
+        .anyMatch(line -> line.contains("accepts other passwords besides requirepass"));
+  }
+
+  @Test
+  void aMemberWhoseDefaultUserRefusesRequirepassOnlyWarns() {
+    try (EmbeddedCluster cluster =
+            MiniRedis.cluster(1).password("new").config("user default on >old +@all").start();
+        TestClient client = new TestClient("127.0.0.1", cluster.node(0).port())) {
+      assertThat(client.send("AUTH", "old")).isEqualTo("+OK");
+    }
     assertThat(TestLogs.takeWarnings())
         .anyMatch(line -> line.contains("requirepass has no effect"));
   }

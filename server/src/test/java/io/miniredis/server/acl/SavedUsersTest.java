@@ -32,7 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * {@code requirepass} protects the server wherever it is set, and what the server saves starts
- * again, without the users that were deleted.
+ * again, without the users that were deleted and the passwords that were revoked.
  */
 @Tag("slow")
 class SavedUsersTest {
@@ -157,8 +157,14 @@ class SavedUsersTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"default on >other", "default off nopass", "default on nopass >other"})
-  void aClosedDefaultUserMayOverrideRequirepass(String user) throws IOException {
+  @ValueSource(
+      strings = {
+        "default on >other >pw",
+        "default off nopass",
+        "default off >other",
+        "default on nopass >pw"
+      })
+  void aDefaultUserThatIsDisabledOrAcceptsRequirepassStarts(String user) throws IOException {
     define(Source.FILE, "requirepass", "pw");
     define(Source.INCLUDE, "user", OPEN);
     define(Source.ARGUMENT, "user", user);
@@ -253,6 +259,164 @@ class SavedUsersTest {
     assertThat(admin.pipeline("ACL SAVE", "CONFIG REWRITE")).containsOnly(OK);
     start();
     assertThat(send("AUTH old")).startsWith("-WRONGPASS");
+  }
+
+  // ---- revoking a password
+
+  private void assertOnlyTheNewPasswordWorks() {
+    assertThat(send("AUTH pw")).startsWith("-WRONGPASS");
+    assertThat(send("AUTH new")).isEqualTo(OK);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "FILE, redis.conf:3",
+    "INCLUDE, user.conf:1",
+    "ARGUMENT, the command line",
+    "ENVIRONMENT, MINI_REDIS_USER",
+    "OWN_FILE, users.acl"
+  })
+  void aDefaultUserThatRefusesRequirepassStopsTheStart(Source source, String place)
+      throws IOException {
+    define(Source.FILE, "requirepass", "hush-new");
+    define(source, "user", "default on >hush-old ~* +@all");
+    assertThatThrownBy(this::start)
+        .isInstanceOf(ConfigException.class)
+        .hasMessageContainingAll(place + " does not accept that password", "Replace the passwords")
+        .hasMessageNotContaining("hush");
+  }
+
+  @Test
+  void aLostPasswordIsReplacedInBothPlaces() throws IOException {
+    define(Source.FILE, "requirepass", "pw");
+    define(Source.OWN_FILE, "user", "ben on >ben");
+    start();
+    assertThat(send("ACL SAVE")).isEqualTo(OK);
+    define(Source.ARGUMENT, "requirepass", "new");
+    assertThatThrownBy(this::start).hasMessageContaining("users.acl does not accept");
+
+    Files.writeString(directory.resolve("users.acl"), "user default on >new ~* +@all");
+    start();
+    assertOnlyTheNewPasswordWorks();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "ARGUMENT, the command line",
+    "INCLUDE_ARGUMENT, requirepass.conf:1",
+    "ENVIRONMENT, MINI_REDIS_REQUIREPASS",
+    "OWN_FILE, MINI_REDIS_REQUIREPASS_FILE"
+  })
+  void aRewriteNamesTheSourceThatWouldRestoreAPassword(Source source, String place)
+      throws IOException {
+    define(source, "requirepass", "pw");
+    start();
+    send("ACL SETUSER default resetpass >new");
+    assertThat(send("CONFIG REWRITE")).startsWith("-ERR").contains(place, "the current password");
+    send("CONFIG SET requirepass new");
+    assertThat(send("CONFIG REWRITE")).startsWith("-ERR").contains(place, "the current password");
+    assertThat(directory.resolve("redis.conf")).hasContent("# settings");
+  }
+
+  @Test
+  void soDoesOneWithAnAclFileThatLacksTheDefaultUser() throws IOException {
+    define(Source.ARGUMENT, "requirepass", "pw");
+    define(Source.OWN_FILE, "user", "ben on >ben");
+    start();
+    send("CONFIG SET requirepass new");
+    assertThat(send("CONFIG REWRITE")).contains("the command line sets another requirepass");
+    assertThat(send("ACL SAVE")).isEqualTo(OK);
+    assertThat(TestLogs.takeWarnings()).anyMatch(line -> line.contains("next start would fail"));
+    assertThat(send("CONFIG REWRITE")).contains("not accept the requirepass of the command line");
+  }
+
+  @Test
+  void anEmptyArgumentDoesNotUndoTheFirstPassword() throws IOException {
+    define(Source.ARGUMENT, "requirepass", "''");
+    start();
+    send("CONFIG SET requirepass new");
+    assertThat(send("CONFIG REWRITE")).contains("the command line sets another requirepass");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"ARGUMENT, resetpass >new", "ENVIRONMENT, <old", "INCLUDE_ARGUMENT, off"})
+  void thePasswordOfAnyUserStaysRevoked(Source source, String rules) throws IOException {
+    define(source, "user", "ben on >old");
+    start();
+    assertThat(admin.pipeline("ACL SETUSER ben >new", "CONFIG REWRITE")).containsOnly(OK);
+    send("ACL SETUSER ben " + rules);
+    assertThat(send("CONFIG REWRITE")).contains("the user 'ben' would accept a revoked password");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "FILE, CONFIG SET requirepass new",
+    "INCLUDE, CONFIG SET requirepass new",
+    "FILE, ACL SETUSER default resetpass >new",
+    "INCLUDE, ACL SETUSER default resetpass >new"
+  })
+  void aRewriteSavesThatAPasswordOfTheFileIsRevoked(Source source, String change)
+      throws IOException {
+    define(source, "requirepass", "pw");
+    start();
+    assertThat(admin.pipeline(change, "CONFIG REWRITE")).containsOnly(OK);
+    start();
+    assertOnlyTheNewPasswordWorks();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"CONFIG SET requirepass new", "ACL SETUSER default resetpass >new"})
+  void withAnAclFileBothFilesGetTheNewPassword(String change) throws IOException {
+    define(Source.FILE, "requirepass", "pw");
+    define(Source.OWN_FILE, "user", "default on >pw ~* +@all");
+    start();
+    assertThat(admin.pipeline(change, "ACL SAVE", "CONFIG REWRITE")).containsOnly(OK);
+    start();
+    assertOnlyTheNewPasswordWorks();
+  }
+
+  @Test
+  void aRewriteNeverDropsRequirepassBeforeTheAclFileHasAPassword() throws IOException {
+    define(Source.FILE, "requirepass", "pw");
+    define(Source.OWN_FILE, "user", "ben on >ben");
+    start();
+    send("ACL SETUSER default resetpass >new");
+    assertThat(send("CONFIG REWRITE")).contains("Run ACL SAVE first");
+    start();
+    assertThat(isOpen()).isFalse();
+  }
+
+  @Test
+  void aRewriteReadsThePasswordFileAgain() throws IOException {
+    define(Source.OWN_FILE, "requirepass", "pw");
+    start();
+    Files.writeString(directory.resolve("secret"), "new\n");
+    assertThat(admin.pipeline("CONFIG SET requirepass new", "CONFIG REWRITE")).containsOnly(OK);
+    start();
+    assertOnlyTheNewPasswordWorks();
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void bothPasswordsOfARotationSurviveARestart(Source source) throws IOException {
+    define(source, "requirepass", "pw");
+    start();
+    assertThat(admin.pipeline("ACL SETUSER default >new", "CONFIG REWRITE")).containsOnly(OK);
+    start();
+    assertThat(admin.pipeline("AUTH pw", "AUTH new")).containsOnly(OK);
+  }
+
+  @Test
+  void aclLoadRevokesAPasswordAndWarnsThatRequirepassStillHasIt() throws IOException {
+    define(Source.FILE, "requirepass", "pw");
+    define(Source.OWN_FILE, "user", "default on >pw ~* +@all");
+    start();
+    Files.writeString(directory.resolve("users.acl"), "user default on >new ~* +@all");
+    assertThat(send("ACL LOAD")).isEqualTo(OK);
+    assertThat(TestLogs.takeWarnings()).anyMatch(line -> line.contains("Run CONFIG REWRITE"));
+    assertThat(send("CONFIG REWRITE")).isEqualTo(OK);
+    start();
+    assertOnlyTheNewPasswordWorks();
   }
 
   // ---- removing a password

@@ -4,6 +4,7 @@ import io.miniredis.protocol.SharedReplies;
 import io.miniredis.server.acl.AclCommandCatalog;
 import io.miniredis.server.acl.AclFile;
 import io.miniredis.server.acl.AclRuleException;
+import io.miniredis.server.acl.SavedUsers;
 import io.miniredis.server.acl.User;
 import io.miniredis.server.acl.Users;
 import io.miniredis.server.command.shared.ContainerErrors;
@@ -170,13 +171,20 @@ final class AclSubcommands {
     if (group == null) {
       boolean hasRequirepass = !config.get(Settings.REQUIREPASS).isEmpty();
       users
-          .replace(call.offload(() -> read(file, hasRequirepass)))
+          .replace(call.offload(() -> readOwn(file, hasRequirepass)))
           .forEach(user -> access.endClientsOf(user, call.session()));
       users.all().forEach(access::endForbiddenSubscribers);
     } else {
       group.loadUsers(call, hasRequirepass -> read(file, hasRequirepass).users());
     }
     call.reply().simple(SharedReplies.OK);
+  }
+
+  /** Reads the file of a single server, whose next start must agree with it. */
+  private AclFile.Contents readOwn(AclFile file, boolean hasRequirepass) {
+    AclFile.Contents contents = read(file, hasRequirepass);
+    SavedUsers.warnIfNextStartFails(config, contents.users());
+    return contents;
   }
 
   private static AclFile.Contents read(AclFile file, boolean hasRequirepass) {
