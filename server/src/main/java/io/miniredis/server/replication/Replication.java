@@ -167,9 +167,13 @@ public final class Replication implements ReplicationRole {
     ReplicaOptions options = session.replicaOptions();
     if (engine.cluster() != null && !options.snapshotOnly) {
       if (engine.conditions().has(ServerConditions.SLOTS)) {
-        throw CommandError.of("ERR A node of a cluster sends snapshots only: use redis-cli --rdb");
-      }
-      if (engine.conditions().has(ServerConditions.REPLICA)) {
+        // A replica falls back to SYNC when PSYNC fails, and would ask for snapshots forever.
+        if (id != null || options.hasHandshake()) {
+          throw CommandError.of(
+              "ERR A node of a cluster sends snapshots only: use redis-cli --rdb");
+        }
+        options.snapshotOnly = true; // redis-cli --cluster backup sends nothing but SYNC
+      } else if (engine.conditions().has(ServerConditions.REPLICA)) {
         throw CommandError.of(
             "NOMASTERLINK Only the leader of a replication group can have replicas");
       }

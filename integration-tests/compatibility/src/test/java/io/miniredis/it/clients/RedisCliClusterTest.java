@@ -6,10 +6,17 @@ import io.miniredis.server.EmbeddedCluster;
 import io.miniredis.server.MiniRedis;
 import io.miniredis.testkit.Launcher;
 import io.miniredis.testkit.Programs;
+import io.miniredis.testkit.TestClient;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -77,6 +84,38 @@ class RedisCliClusterTest {
     cli("del-node", id(2));
 
     assertThat(cli("check", "")).contains("1 keys in 2 masters");
+  }
+
+  @Test
+  void backupWritesASnapshotOfEachShard(@TempDir Path directory) throws IOException {
+    send(0, "SET b 1");
+    send(2, "SET a 1");
+    for (int node = 0; node < 3; node++) {
+      send(node, "CONFIG SET repl-diskless-sync-delay 0");
+    }
+
+    cli("backup", "'" + directory + "'");
+
+    assertThat(directory.resolve("nodes.json")).content().contains(id(0), id(1), id(2));
+    try (Stream<Path> files = Files.list(directory)) {
+      List<Path> snapshots = files.filter(file -> file.toString().endsWith(".rdb")).toList();
+      assertThat(snapshots).hasSize(3);
+      MiniRedis.Builder builder = MiniRedis.builder();
+      snapshots.forEach(builder::load);
+      try (MiniRedis restored = builder.start()) {
+        assertThat(restored.execute("KEYS", "*").texts()).containsExactlyInAnyOrder("a", "b");
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"listening-port 7000", "capa eof"})
+  void aReplicaThatFallsBackToSyncIsStillRefused(String handshake) {
+    try (TestClient replica = new TestClient("127.0.0.1", cluster.node(0).port())) {
+      String refusal = "-ERR A node of a cluster sends snapshots only: use redis-cli --rdb";
+      assertThat(replica.pipeline("PSYNC ? -1", "REPLCONF " + handshake, "SYNC"))
+          .containsExactly(refusal, "+OK", refusal);
+    }
   }
 
   /**

@@ -33,4 +33,9 @@ public final class ReplicaOptions {
 
   /** Whether its snapshot is to have the functions. */
   public boolean wantsFunctions = true;
+
+  /** Whether it has announced a port, a capability or a filter, as followers of the stream do. */
+  public boolean hasHandshake() {
+    return port != 0 || takesNewId || takesEndMark || !wantsKeys;
+  }
 }
