@@ -358,6 +358,7 @@ final class NodeParts {
               group.status,
               peers.endpoints,
               group.member,
+              group.messages,
               peers.heartbeats,
               group.readIndex,
               keys,

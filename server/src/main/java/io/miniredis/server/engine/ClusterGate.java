@@ -67,6 +67,7 @@ public final class ClusterGate {
   private @Nullable CommandSpec unavailable; // needs a later feature version
   private boolean waits;
   private @Nullable CommitBarrier barrier;
+  private @Nullable CommitBarrier ofEarlierMessages; // as the current command began
   private boolean checked; // the fields above describe the command that is about to run
 
   private int scriptSlot; // of the keys that the running script has declared or used
@@ -154,6 +155,7 @@ public final class ClusterGate {
     }
     if (refusal == null && usesData && access != Access.CHANNEL) {
       barrier = cluster.barrier(); // also for ASK, which reports that a key is missing
+      ofEarlierMessages = cluster.deliveryBarrier();
       refusal = refusalByKeys(session, row.spec(), call);
       if (fetches) {
         cluster.workerFetched();
@@ -219,10 +221,19 @@ public final class ClusterGate {
    * Holds back the reply to a client that was blocked until the Raft commit {@code barrier} is
    * reached. Does nothing if {@code barrier} is null. The command may have begun while this node
    * was a replica.
+   *
+   * <p>If messages were held back while the command ran, the reply also waits for their delivery. A
+   * subscriber thus gets the keyspace notifications of an acknowledged write before its own next
+   * reply, even if it unsubscribes.
    */
   void served(Session session, @Nullable CommitBarrier barrier) {
     if (barrier != null) {
       session.cluster().awaitCommit(barrier);
+      CommitBarrier ofMessages = cluster.deliveryBarrier();
+      if (ofMessages != null && ofMessages != ofEarlierMessages) {
+        session.cluster().extendBarrier(ofMessages);
+      }
+      ofEarlierMessages = null;
     }
   }
 

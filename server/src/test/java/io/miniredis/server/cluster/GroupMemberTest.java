@@ -382,6 +382,40 @@ class GroupMemberTest {
     assertThat(subscriber.send("UNSUBSCRIBE")).isEqualTo("[message c m]");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"RESET", "UNSUBSCRIBE", "QUIT"})
+  void theNotificationOfAnAnsweredWritePrecedesTheSubscribersNextReply(String command) {
+    server
+        .engine()
+        .config()
+        .set(List.of(new Config.Pair("notify-keyspace-events", "K$")), true, false);
+    TestClient subscriber = server.client();
+    subscriber.send("SUBSCRIBE", "__keyspace@0__:k");
+    CompletableFuture<Void> isStalled = new CompletableFuture<>();
+    CompletableFuture<Void> resume = new CompletableFuture<>();
+    TestClient writer;
+    try {
+      Runnable stall =
+          () -> {
+            isStalled.complete(null);
+            resume.join();
+          };
+      node.parts.group.messages.pass(stall, 1);
+      log.runUntil(member, isStalled::isDone);
+
+      writer = begin("SET", "k", "new");
+      log.commit(member, log.nextProposal());
+      assertThat(committed("SET", "unheard", "v")).isEqualTo("+OK");
+      assertThat(writer.hasInput()).isFalse();
+    } finally {
+      resume.complete(null);
+    }
+    log.runUntil(member, writer::hasInput);
+
+    assertThat(writer.read()).isEqualTo("+OK");
+    assertThat(subscriber.send(command)).isEqualTo("[message '__keyspace@0__:k' set]");
+  }
+
   @Test
   void aMessageNeedsNoRoundTripIfAllWritesAreCommitted() {
     TestClient subscriber = server.client();

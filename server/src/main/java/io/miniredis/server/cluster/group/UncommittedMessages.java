@@ -22,6 +22,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -96,6 +97,8 @@ public final class UncommittedMessages implements MessageGate {
   // queue.
   private final Deque<CompletableFuture<?>> inFlight = new ArrayDeque<>();
   private final AtomicBoolean congested = new AtomicBoolean();
+  // Of the message that was queued last, until it is delivered.
+  private final AtomicReference<@Nullable DeliveryBarrier> newest = new AtomicReference<>();
   private final AtomicLong dropped = new AtomicLong();
 
   /**
@@ -152,13 +155,31 @@ public final class UncommittedMessages implements MessageGate {
       if (heapBytes.addAndGet(bytes) > congestionBytes && congested.compareAndSet(false, true)) {
         pubsub.gateCongested(true);
       }
-      CompletableFuture<Boolean> posted = new CompletableFuture<>();
-      queue.add(new Message(own, delivery, bytes, posted));
+      DeliveryBarrier barrier =
+          enqueue(new Message(own, delivery, bytes, new CompletableFuture<>()));
       if (publisher != null) {
-        publisher.cluster().extendBarrier(new DeliveryBarrier(own, posted));
+        publisher.cluster().extendBarrier(barrier);
       }
     }
     release.run();
+  }
+
+  /** Synchronized, so that {@link #newest} follows the order of the queue. */
+  private synchronized DeliveryBarrier enqueue(Message message) {
+    DeliveryBarrier barrier = new DeliveryBarrier(message.leadership, message.posted);
+    newest.set(barrier);
+    var unused = message.posted.thenRun(() -> newest.compareAndSet(barrier, null));
+    queue.add(message);
+    return barrier;
+  }
+
+  /**
+   * Returns a barrier that also waits for the delivery of all messages so far, or null if the
+   * current leadership holds none. Each further message brings another instance.
+   */
+  public @Nullable CommitBarrier deliveryBarrier() {
+    DeliveryBarrier barrier = newest.get();
+    return barrier != null && barrier.leadership == member.committing() ? barrier : null;
   }
 
   /**

@@ -12,6 +12,7 @@ import io.miniredis.server.cluster.gossip.NodeStatus.Wait;
 import io.miniredis.server.cluster.group.GroupMember;
 import io.miniredis.server.cluster.group.GroupStatus.Flag;
 import io.miniredis.server.cluster.group.ReadIndex;
+import io.miniredis.server.cluster.group.UncommittedMessages;
 import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.cluster.topology.GroupState;
 import io.miniredis.server.cluster.topology.SlotSet;
@@ -47,6 +48,7 @@ public final class SlotRouter implements ClusterRouting {
   private final CurrentStatus current;
   private final RoutingRules rules;
   private final GroupMember member;
+  private final UncommittedMessages messages;
   private final Heartbeats heartbeats;
   private final ReadIndex readIndex;
   private final SlotKeys keys;
@@ -77,6 +79,7 @@ public final class SlotRouter implements ClusterRouting {
       CurrentStatus current,
       ClientEndpoints endpoints,
       GroupMember member,
+      UncommittedMessages messages,
       Heartbeats heartbeats,
       ReadIndex readIndex,
       SlotKeys keys,
@@ -90,6 +93,7 @@ public final class SlotRouter implements ClusterRouting {
     this.current = current;
     rules = new RoutingRules(config, endpoints::endpoint);
     this.member = member;
+    this.messages = messages;
     this.heartbeats = heartbeats;
     this.readIndex = readIndex;
     this.keys = keys;
@@ -254,6 +258,11 @@ public final class SlotRouter implements ClusterRouting {
   @Override
   public @Nullable CommitBarrier barrier() {
     return member.serving();
+  }
+
+  @Override
+  public @Nullable CommitBarrier deliveryBarrier() {
+    return messages.deliveryBarrier();
   }
 
   @Override

@@ -128,6 +128,12 @@ public interface ClusterRouting {
    */
   @Nullable CommitBarrier barrier();
 
+  /**
+   * Like {@link #barrier}, but also waits until the pub/sub messages so far have reached their
+   * subscribers' event loops. Null if none is held back; another instance after each message.
+   */
+  @Nullable CommitBarrier deliveryBarrier();
+
   /** Reports that a key may be created, changed or deleted. Its shard is locked. */
   void keyWritten(byte[] key, int offset, int length);
 
