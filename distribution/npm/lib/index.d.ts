@@ -14,10 +14,11 @@ export function start(options?: Options): Promise<OwnServer>;
 /**
  * Returns a global setup for Jest or Vitest, which provides a server for each worker, and fails a
  * complete run in which no client has connected. `mini-redis-server/global-setup` has no options.
+ * Each of the runner's `projects` may have a global setup with its own options.
  */
 export function globalSetup(
   options?: Pick<Options, 'config'>,
-): (run: unknown) => Promise<() => Promise<void>>;
+): (run: unknown, project?: unknown) => Promise<() => Promise<void>>;
 
 /** The server of this worker of Jest or Vitest. Blocks until it runs. Needs the global setup. */
 export function workerServer(): Server;

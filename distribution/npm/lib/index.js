@@ -5,11 +5,10 @@ const { writeSync } = require('node:fs'); // Jest's forceExit silences process.s
 const { Control } = require('./control.js');
 const { DOCS_URL } = require('./docs.js');
 const { ask, askSync } = require('./pool-client.js');
+const { addressOfThisProject, assign, keyOf, pools } = require('./projects.js');
 const { hasAllFiles } = require('./runners.js');
 const { serverOf, startProcess } = require('./server.js');
 
-// The server takes every variable that begins with MINI_REDIS_ for a setting.
-const POOL = 'MINIREDIS_WORKER_POOL';
 let ofThisWorker;
 
 async function start(options) {
@@ -18,12 +17,19 @@ async function start(options) {
 }
 
 function globalSetup(options = {}) {
-  return (run) => startPool(options, run);
+  return async (run, jestProject) => {
+    const key = keyOf(options);
+    // Another project, or the last run in watch mode, may have started it.
+    if (!pools.get(key)?.pool.connected) pools.set(key, await startPool(options, run));
+    assign(key, run, jestProject);
+    return pools.get(key).stop;
+  };
 }
 
 /** Fails a complete run that has passed without a client, and warns after any other such run. */
 function judgeUsage(address, run) {
-  const { unused, haveAllPassed } = askSync(address, 'usage');
+  const { unused, haveAllPassed, hasWorkers } = askSync(address, 'usage');
+  if (!hasWorkers && pools.size > 1) return; // the projects have replaced the root's settings
   if (unused && haveAllPassed && hasAllFiles(run)) {
     writeSync(2, `\nMini-Redis fails this run. ${unused}\n`);
     process.exitCode ||= 1;
@@ -41,10 +47,6 @@ function judgeUsage(address, run) {
 async function startPool(options, run) {
   if (options.port ?? options.config?.port)
     throw new TypeError('The servers of workers take free ports');
-  const previous = globalThis[Symbol.for(POOL)]; // of the last run in watch mode
-  if (previous?.options === JSON.stringify(options) && previous.pool.connected)
-    return previous.stop;
-
   const pool = fork(require.resolve('./pool.js'), { execArgv: [], stdio: 'ignore' });
   const exited = new Promise((resolve) => pool.on('exit', resolve));
   const { address, error } = await new Promise((resolve, reject) => {
@@ -67,21 +69,13 @@ async function startPool(options, run) {
   }
   pool.unref();
   pool.channel.unref();
-  process.env[POOL] = JSON.stringify(address);
-  globalThis[Symbol.for(POOL)] = { options: JSON.stringify(options), pool, stop };
-  return stop;
+  return { address, pool, stop };
 }
 
 function workerServer() {
   if (!ofThisWorker) {
-    const { [POOL]: address, VITEST_POOL_ID, JEST_WORKER_ID } = process.env;
-    if (!address) {
-      throw new Error(
-        "workerServer() needs globalSetup: 'mini-redis-server/global-setup' in the configuration" +
-          ` of Jest or Vitest. See ${DOCS_URL}docs/guides/nodejs.md`,
-      );
-    }
-    const pool = JSON.parse(address);
+    const { VITEST_POOL_ID, JEST_WORKER_ID } = process.env;
+    const pool = addressOfThisProject();
     const worker = VITEST_POOL_ID ?? JEST_WORKER_ID ?? '1';
     // These block, so that the server is ready before a test file imports the application.
     const url = askSync(pool, 'url', worker);

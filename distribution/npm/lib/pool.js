@@ -8,6 +8,7 @@ const { startProcess } = require('./server.js');
 const servers = new Map();
 const files = { begun: 0, passed: 0 };
 let options;
+let hasWorkers = false;
 let wasReplaced = false; // which takes a client
 
 function startFor(worker, port) {
@@ -21,7 +22,10 @@ function startFor(worker, port) {
 }
 
 const actions = {
-  url: async (worker) => (await (servers.get(worker) ?? startFor(worker))).url,
+  async url(worker) {
+    hasWorkers = true;
+    return (await (servers.get(worker) ?? startFor(worker))).url;
+  },
 
   /** Removes all that the worker's last file has left, even if none of its hooks ran. */
   async beginFile(worker) {
@@ -48,6 +52,7 @@ const actions = {
     const isUsed = wasReplaced || checks.some(({ reason }) => reason?.name !== 'AssertionError');
     return {
       unused: isUsed ? undefined : checks[0]?.reason.message,
+      hasWorkers,
       haveAllPassed: files.begun > 0 && files.passed === files.begun,
     };
   },
