@@ -12,7 +12,14 @@ const STOP_MILLIS = 10_000;
 const LOG_CHARS = 8192;
 
 function isMusl() {
-  return process.platform === 'linux' && !process.report.getReport().header.glibcVersionRuntime;
+  if (process.platform !== 'linux') return false;
+  const { excludeNetwork } = process.report;
+  process.report.excludeNetwork = true; // or it blocks on a reverse DNS lookup for each open socket
+  try {
+    return !process.report.getReport().header.glibcVersionRuntime;
+  } finally {
+    process.report.excludeNetwork = excludeNetwork;
+  }
 }
 
 /** The directory of the server in the package for this platform. */

@@ -147,3 +147,16 @@ test('a platform without its server is named', () => {
     assert.match(String(spawnSync(process.execPath, ['-e', script], { env }).stderr), message);
   }
 });
+
+test('the check for glibc looks up no host names', () => {
+  const script = `const { start } = require('mini-redis-server');
+    Object.defineProperties(process, { platform: { value: 'linux' }, arch: { value: 's390x' } });
+    process.report.getReport = () => {
+      console.log('during', process.report.excludeNetwork);
+      return { header: {} };
+    };
+    start().catch(() => console.log('after', process.report.excludeNetwork));`;
+  const env = { ...process.env, MINI_REDIS_EXECUTABLE: '', FORCE_COLOR: '0' };
+  const { stdout } = spawnSync(process.execPath, ['-e', script], { env });
+  assert.match(String(stdout), /during true\s+after false/);
+});
