@@ -16,8 +16,8 @@ final class MathLibrary {
 
   static void open(LuaLibrary lib) {
     unary(lib, "abs", Math::abs);
-    unary(lib, "acos", Math::acos);
-    unary(lib, "asin", Math::asin);
+    partial(lib, "acos", Math::acos);
+    partial(lib, "asin", Math::asin);
     unary(lib, "atan", Math::atan);
     unary(lib, "ceil", Math::ceil);
     unary(lib, "cos", Math::cos);
@@ -25,8 +25,8 @@ final class MathLibrary {
     unary(lib, "deg", x -> x / (Math.PI / 180));
     unary(lib, "exp", Math::exp);
     unary(lib, "floor", Math::floor);
-    unary(lib, "log", Math::log);
-    unary(lib, "log10", Math::log10);
+    partial(lib, "log", Math::log);
+    partial(lib, "log10", Math::log10);
     unary(lib, "rad", x -> x * (Math.PI / 180));
     unary(lib, "sin", Math::sin);
     unary(lib, "sinh", Math::sinh);
@@ -34,14 +34,14 @@ final class MathLibrary {
     unary(lib, "tan", Math::tan);
     unary(lib, "tanh", Math::tanh);
     lib.function("atan2", t -> t.ret(Math.atan2(t.number(1), t.number(2))))
-        .function("fmod", t -> t.ret(t.number(1) % t.number(2)))
-        .function("mod", t -> t.ret(t.number(1) % t.number(2)))
+        .function("fmod", MathLibrary::fmod)
+        .function("mod", MathLibrary::fmod)
         .function("frexp", MathLibrary::frexp)
         .function("ldexp", t -> t.ret(scale(t.number(1), t.integer32(2))));
     fold(lib, "max", (max, d) -> d > max ? d : max);
     fold(lib, "min", (min, d) -> d < min ? d : min);
     lib.function("modf", MathLibrary::modf)
-        .function("pow", t -> t.ret(Math.pow(t.number(1), t.number(2))))
+        .function("pow", t -> t.ret(pow(t.number(1), t.number(2))))
         .function("random", MathLibrary::random)
         .function(
             "randomseed",
@@ -55,6 +55,29 @@ final class MathLibrary {
 
   private static void unary(LuaLibrary lib, String name, DoubleUnaryOperator f) {
     lib.function(name, t -> t.ret(f.applyAsDouble(t.number(1))));
+  }
+
+  /** Outside its domain, such a function gives a NaN without a sign, whatever the processor. */
+  private static void partial(LuaLibrary lib, String name, DoubleUnaryOperator f) {
+    unary(
+        lib,
+        name,
+        x -> {
+          double y = f.applyAsDouble(x);
+          return Double.isNaN(x) ? x : Double.isNaN(y) ? Double.NaN : y;
+        });
+  }
+
+  /** A NaN among the operands is the result, with its sign. */
+  private static int fmod(LuaThread t) {
+    double x = t.number(1);
+    double y = t.number(2);
+    return t.ret(Double.isNaN(x) ? x : Double.isNaN(y) ? y : x % y);
+  }
+
+  /** C's {@code pow}, for which any power of 1 and an infinite power of -1 are 1, not NaN. */
+  static double pow(double x, double y) {
+    return x == 1 || (x == -1 && Double.isInfinite(y)) ? 1 : Math.pow(x, y);
   }
 
   private static int frexp(LuaThread t) {

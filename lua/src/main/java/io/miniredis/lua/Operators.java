@@ -179,7 +179,7 @@ class Operators {
       case Opcode.MUL -> x * y;
       case Opcode.DIV -> x / y;
       case Opcode.MOD -> x - Math.floor(x / y) * y;
-      case Opcode.POW -> Math.pow(x, y);
+      case Opcode.POW -> MathLibrary.pow(x, y);
       default -> -x;
     };
   }

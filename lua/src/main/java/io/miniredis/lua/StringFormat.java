@@ -149,7 +149,7 @@ final class StringFormat {
 
   private String unsigned(String s, String mark) {
     String all = digits(s);
-    if (alternate && !s.equals("0") && !(mark.equals("0") && all.startsWith("0"))) {
+    if (alternate && (mark.equals("0") ? !all.startsWith("0") : !s.equals("0"))) {
       all = mark + all;
     }
     return Printf.pad(all, width, left, zero && precision < 0);

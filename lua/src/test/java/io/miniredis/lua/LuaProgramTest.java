@@ -66,6 +66,10 @@ class LuaProgramTest {
         "return (string.gsub('hello world', 'o', '0')) | hell0 w0rld",
         "return string.format('%5.1f/%-4d/%05d', 3.14159, 42, 42) | `  3.1/42  /00042`",
         "return string.format('%.20f', 0.1) | 0.10000000000000000555",
+        "return string.format('%#.0o/%#o/%#.0x/%.0o/%#.3o', 0, 0, 0, 0, 8) | 0/0///010",
+        "return math.log(-1) .. math.log10(-1) .. math.acos(2) .. math.asin(2) | nannannannan",
+        "return math.log(-tonumber('nan')) .. math.fmod(-tonumber('nan'), 2) | -nan-nan",
+        "return 1 ^ math.huge + math.pow(-1, -math.huge) + 1 ^ (0 / 0) | 3",
         "math.randomseed(42) return math.random(1000) | 745",
         "return loadstring('return 7')() | 7"
       })
