@@ -1,6 +1,7 @@
 package io.miniredis.server.command.sortedset;
 
 import io.miniredis.server.engine.Call;
+import io.miniredis.server.engine.changelog.Effects;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.KeyspaceEvent;
 import io.miniredis.server.value.bytes.Slice;
@@ -20,6 +21,10 @@ final class SortedSetAdd {
    * Adds the pairs of score and member from an argument on, and replies with the number of new
    * members.
    *
+   * <p>As in Redis, a new set is packed until its first long member, so a -0 before that becomes 0.
+   * In a log, a long member anywhere unpacks a new set from the start, and every -0 keeps its sign.
+   * Such a command is therefore logged with the scores that it has stored.
+   *
    * @param conditions flags such as {@link SortedSetValue#ONLY_NEW}
    * @param countUpdates whether the reply includes changed scores
    */
@@ -34,10 +39,12 @@ final class SortedSetAdd {
       return;
     }
     if (set.isPacked()) {
-      set.expect((argc - first) / 2, longest(call, first + 1));
+      int length = call.isReplayed() ? longest(call, first + 1) : call.arg(first + 1).length();
+      set.expect((argc - first) / 2, length);
     }
     int added = 0;
     int updated = 0;
+    int lastUnsigned = 0;
     for (int i = first; i < argc; i += 2) {
       double score = call.doubleArg(i);
       switch (set.put(call.arg(i + 1), score, conditions)) {
@@ -45,11 +52,30 @@ final class SortedSetAdd {
         case SortedSetValue.UPDATED -> updated++;
         default -> {}
       }
+      if (Double.compare(score, -0.0) == 0 && set.isPacked()) {
+        lastUnsigned = i;
+      }
     }
     if (added + updated > 0) {
+      if (lastUnsigned > 0 && !set.isPacked() && call.propagation().isPropagated()) {
+        logUnsigned(call, first, lastUnsigned);
+      }
       call.changed(1, ADDED, added + updated);
     }
     call.reply().integer(countUpdates ? added + updated : added);
+  }
+
+  /** Logs the command with 0 for each -0 among the scores up to an argument. */
+  private static void logUnsigned(Call call, int first, int last) {
+    Effects effect = call.propagation().effect("ZADD");
+    for (int i = 1; i < call.argc(); i++) {
+      if (i >= first && i <= last && (i - first) % 2 == 0 && call.doubleArg(i) == 0) {
+        effect.add("0");
+      } else {
+        effect.add(call.arg(i));
+      }
+    }
+    effect.end();
   }
 
   /**
