@@ -401,7 +401,7 @@ public final class CommandDispatcher {
     boolean mayPublish = conditions.has(ServerConditions.SUBSCRIBED | ServerConditions.TRACKED);
     try {
       if (mayPublish) {
-        outbox.open();
+        outbox.open(session);
       }
       if (observed && observedKeys.needsMoreShards(keyShards) && locks.mayServe(call, spec)) {
         locked = observedKeys.extendToWaiters(keyShards);
@@ -425,6 +425,7 @@ public final class CommandDispatcher {
         blockedClientRunner.park(call, row, keyShards);
       }
       if (observed && observedKeys.hasReady(locked)) {
+        outbox.endCommand();
         locked = blockedClientRunner.serve(locked);
       }
     } finally {

@@ -83,6 +83,11 @@ public final class Mailbox {
     Outbox.post(this, mail);
   }
 
+  /** As {@link #put}, but after all other mail of this client's command, if it is the cause. */
+  public void putAfterCommand(Subscriber client, Mail mail) {
+    Outbox.postAfterCommand(client, this, mail);
+  }
+
   /** Counts mail before it is enqueued, so that its delivery ends the congestion that it causes. */
   void reserve(long bytes) {
     if (heapBytes.addAndGet(bytes) > CONGESTION_BYTES && congested.compareAndSet(false, true)) {

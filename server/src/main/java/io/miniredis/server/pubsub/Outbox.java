@@ -16,18 +16,46 @@ import org.jspecify.annotations.Nullable;
  * <p>While an outbox is open, it collects the mail of its thread, so a client gets all its messages
  * of one command in one write. It must be closed before the command's shards are unlocked, to keep
  * the order of the mail about a key. Used by one thread.
+ *
+ * <p>As in Redis, the invalidations for the client whose command is running follow all other
+ * messages of that command, so they are set aside until it ends.
  */
 public final class Outbox {
   private static final ThreadLocal<@Nullable Outbox> OPEN = new ThreadLocal<>();
   private static final int MAX_BYTES = 256 * 1024; // beyond it, backpressure must see the mail
 
   private final List<Parcel> parcels = new ArrayList<>();
+  private final List<Deferred> deferred = new ArrayList<>();
   private long bytes;
+  private long deferredBytes;
   private boolean isOpen;
+  private @Nullable Subscriber runningClient;
+
+  private record Deferred(Mailbox to, Mail mail) {}
 
   public void open() {
     OPEN.set(this);
     isOpen = true;
+  }
+
+  /** Opens it for a command of this client, until {@link #endCommand} or {@link #close}. */
+  public void open(Subscriber client) {
+    open();
+    runningClient = client;
+  }
+
+  /** Adds the mail that has waited for the end of the command. */
+  public void endCommand() {
+    runningClient = null;
+    addDeferred();
+  }
+
+  private void addDeferred() {
+    for (int i = 0; i < deferred.size(); i++) {
+      add(deferred.get(i).to, deferred.get(i).mail);
+    }
+    deferred.clear();
+    deferredBytes = 0;
   }
 
   /** Sends the collected mail. Later mail is sent at once. */
@@ -35,6 +63,7 @@ public final class Outbox {
   public void close() {
     OPEN.set(null);
     isOpen = false;
+    endCommand();
     send();
   }
 
@@ -51,6 +80,21 @@ public final class Outbox {
     Outbox outbox = current();
     outbox.add(to, mail);
     outbox.sendIfDue();
+  }
+
+  /** Sends mail on behalf of a client, after the other mail of its command if one is running. */
+  static void postAfterCommand(Subscriber client, Mailbox to, Mail mail) {
+    Outbox outbox = OPEN.get();
+    if (outbox == null || outbox.runningClient != client) {
+      post(to, mail);
+      return;
+    }
+    outbox.deferred.add(new Deferred(to, mail));
+    outbox.deferredBytes += mail.heapBytes();
+    if (outbox.deferredBytes > MAX_BYTES) {
+      outbox.addDeferred();
+      outbox.sendIfDue();
+    }
   }
 
   /** Sends the copies of one message together. */

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * key that such a client reads is entered in its shard's {@link TrackingTable}, under the lock that
  * the command holds. A change removes it, so the client gets one message until it reads the key
  * again. Messages go through the {@link Mailbox} of the client's event loop, so a client sees those
- * for its own changes after the reply.
+ * for its own changes after the reply, and after the command's other messages.
  *
  * <p>Ids of closed clients stay with a key until it changes; when the last client stops tracking,
  * all keys are removed.
@@ -315,22 +315,22 @@ public final class ClientSideCaching {
   void send(Session client, TrackingState state, InvalidationMessage message) {
     long redirect = state.mode().redirect();
     if (redirect == 0) {
-      put(client, new PendingMessage(client, message, false));
+      put(client, client, new PendingMessage(client, message, false));
       return;
     }
     Session target = sessionRegistry.find(redirect);
     if (target == null || target.closing()) {
       state.markRedirectBroken();
-      put(client, new Broken(client, redirect));
+      put(client, client, new Broken(client, redirect));
     } else {
-      put(target, new PendingMessage(target, message, true));
+      put(client, target, new PendingMessage(target, message, true));
     }
   }
 
-  private static void put(Session target, Mailbox.Mail mail) {
+  private static void put(Session client, Session target, Mailbox.Mail mail) {
     Mailbox loop = target.mailbox();
     if (loop != null) { // a client that never sent a command has no mailbox
-      loop.put(mail);
+      loop.putAfterCommand(client, mail);
     }
   }
 
