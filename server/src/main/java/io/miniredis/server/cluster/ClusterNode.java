@@ -528,6 +528,7 @@ public final class ClusterNode {
 
     @Override
     public void beforeServing() throws IOException {
+      parts.group.groupClock.catchUpTicks();
       parts.group.formerLeader.electionEnded();
       parts.routing.router.restartBlockedClients();
       parts.leader.editor.recordLeader(parts.shared.editor::bootstrap);

@@ -193,6 +193,11 @@ public final class Call extends Arguments {
     return !isReplayed() && version <= parts.featureVersion().getAsInt();
   }
 
+  /** The feature version that is active, also during a replay. */
+  public int activeFeatureVersion() {
+    return parts.featureVersion().getAsInt();
+  }
+
   /**
    * Refuses an option or a value that not all members of the group can replay yet. A whole command
    * declares its version in its specification instead.

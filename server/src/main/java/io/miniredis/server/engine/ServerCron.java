@@ -112,6 +112,7 @@ public final class ServerCron {
       return; // keys do not expire while a script is slow
     }
     long now = clock.millis();
+    valueTimerRunner.recordClockOffset();
     timerQueue.runDue(clock.nanos());
     pausedCommands.endIfOver(now);
     pausedCommands.tick();

@@ -17,4 +17,10 @@ public interface TimedWork {
    * @return the number of items processed
    */
   int run(Call call, int max);
+
+  /**
+   * Writes the {@code ClockOffset} to the change log, on behalf of all values that count in ticks.
+   * Argument 1 is the key of a pinned value of this type.
+   */
+  default void recordClockOffset(Call call) {}
 }

@@ -8,6 +8,7 @@ import io.miniredis.server.engine.changelog.ChangeLog;
 import io.miniredis.server.engine.client.PausedCommands;
 import io.miniredis.server.engine.client.Session;
 import io.miniredis.server.engine.clock.Clock;
+import io.miniredis.server.engine.clock.ClockOffset;
 import io.miniredis.server.engine.clock.MonotonicMillis;
 import io.miniredis.server.engine.clock.TimerQueue;
 import io.miniredis.server.engine.keyspace.BusyScript;
@@ -143,6 +144,59 @@ final class ValueTimerRunner {
   }
 
   /**
+   * Looks for a step of the wall clock, and logs it. A queue that is in use does that itself, but
+   * an idle one must survive a crash too.
+   */
+  void recordClockOffset() {
+    ClockOffset offset = monotonicMillis.offset();
+    offset.measure();
+    for (int i = 0; i < shards.count() && offset.isUnrecorded() && mayRecord(); i++) {
+      long locked = observedKeys.lockToServe(1L << i);
+      if (locked == 0) {
+        return;
+      }
+      try {
+        if (mayRecord()) { // the role changes only while all shards are locked
+          recordClockOffset(shards.at(i), locked);
+        }
+      } finally {
+        blockedClientRunner.serveAndUnlock(locked);
+      }
+    }
+  }
+
+  /** A replica records its own offset too, for its own append-only file. */
+  private boolean mayRecord() {
+    return changeLog.hasSeenPinnedValue()
+        && conditions.has(ServerConditions.LOGGED)
+        && !conditions.followsGroup()
+        && !conditions.has(ServerConditions.LOG_FULL)
+        && !loading.isOn()
+        && !pausedCommands.isOn();
+  }
+
+  private void recordClockOffset(Shard shard, long locked) {
+    for (int d = 0; d < shard.used(); d++) {
+      DatabaseShard k = shard.databaseIfAny(d);
+      KeyEntry entry = k == null ? null : k.anyPinned();
+      Work work = workFor(entry);
+      if (entry != null && work != null) {
+        call.beginOnKey(Slice.of(entry.key()), nobody, work.spec, d, loop.readTime(locked));
+        try {
+          work.work.recordClockOffset(call);
+        } finally {
+          endCall();
+        }
+        return;
+      }
+    }
+  }
+
+  private @Nullable Work workFor(@Nullable KeyEntry entry) {
+    return entry == null ? null : works.computeIfAbsent(entry.value.type().name(), this::findWork);
+  }
+
+  /**
    * Whether the change log is stalled, so that workers cannot renew their leases, or is so far
    * behind that further steps would overrun the heap. Clients' writes wait earlier, so they cannot
    * starve the timers.
@@ -173,9 +227,8 @@ final class ValueTimerRunner {
   }
 
   private int runFirst(DatabaseShard k, int database, int max, long millis) {
-    KeyEntry entry = k.takeDue(); // now unfiled: resized() below must file it again
-    Work work =
-        entry == null ? null : works.computeIfAbsent(entry.value.type().name(), this::findWork);
+    KeyEntry entry = k.takeDue(); // now unfiled: endCall() must file it again
+    Work work = workFor(entry);
     if (entry == null || work == null) {
       return 0;
     }
@@ -186,10 +239,14 @@ final class ValueTimerRunner {
       LOG.error("A timer of a {} failed", entry.value.type().name(), e);
       return max;
     } finally {
-      call.resized(1); // files it again
-      call.end();
-      call.forget();
-      reply.clear();
+      endCall();
     }
+  }
+
+  private void endCall() {
+    call.resized(1); // files the value's timer again
+    call.end();
+    call.forget();
+    reply.clear();
   }
 }

@@ -19,6 +19,7 @@ import io.miniredis.server.persistence.snapshot.SnapshotFile;
 import io.miniredis.server.value.bytes.Slice;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.SeekableByteChannel;
 import java.nio.channels.WritableByteChannel;
 import java.nio.file.Path;
 import java.util.Objects;
@@ -141,10 +142,11 @@ public final class SyncSnapshots {
    * the values are valid and fit the heap, which has no room for both datasets. So the old data
    * waits in a temporary file, and returns if the load fails.
    *
+   * @param takenNanos when the master has taken the snapshot, on this server's clock
    * @return false if the data stays, as the load is no longer wanted
    * @throws DataException if the snapshot is damaged, too new, or too large for the heap
    */
-  public boolean load(SyncFile file, CompletableFuture<?> abort, Replacement replacement)
+  public boolean load(SyncFile file, long takenNanos, CompletableFuture<?> abort, Replacement replacement)
       throws IOException {
     var unused = abort.thenRun(file::discard);
     try {
@@ -167,7 +169,7 @@ public final class SyncSnapshots {
       if (engine.changes() != changes) {
         keepAgain(old, replacement);
       }
-      loaded = replace(file, old, replacement);
+      loaded = replace(file, takenNanos, old, replacement);
     } finally {
       jobs.release();
       if (loaded != null) {
@@ -217,13 +219,14 @@ public final class SyncSnapshots {
     }
   }
 
-  private RdbLoader.Outcome replace(SyncFile file, SyncFile old, Replacement replacement)
+  private RdbLoader.Outcome replace(SyncFile file, long takenNanos, SyncFile old, Replacement replacement)
       throws IOException {
     try {
       LOG.info("MASTER <-> REPLICA sync: Flushing old data");
       replacement.discard();
       LOG.info("MASTER <-> REPLICA sync: Loading DB in memory");
-      RdbLoader.Outcome outcome = read(file, NAME, RdbLoader.Kind.MASTER);
+      RdbLoader.Outcome outcome =
+          RdbLoader.loadFromMaster(engine, functions, open(file), NAME, takenNanos);
       endAppending(); // only now, since the file is still valid for the old data
       persistence.loaded(outcome);
       return outcome;
@@ -248,7 +251,7 @@ public final class SyncSnapshots {
     }
     try {
       replacement.discard();
-      read(old, OLD_NAME, RdbLoader.Kind.RESTORED);
+      RdbLoader.load(engine, functions, open(old), OLD_NAME, RdbLoader.Kind.RESTORED);
       replacement.restored();
     } catch (IOException | RuntimeException | Error e) {
       LOG.error("Can't restore the data after a failed synchronization. Exiting...", e);
@@ -257,9 +260,9 @@ public final class SyncSnapshots {
     }
   }
 
-  private RdbLoader.Outcome read(SyncFile file, Path name, RdbLoader.Kind kind) throws IOException {
+  private SeekableByteChannel open(SyncFile file) throws IOException {
     engine.loading().expect(file.size());
-    return RdbLoader.load(engine, functions, file.channel.position(0), name, kind);
+    return file.channel.position(0);
   }
 
   /** Reports that the server ends, so that an aborted load restores nothing. */

@@ -378,6 +378,7 @@ public final class MasterLink {
       Attempt current, MasterConnection master, MasterConnection.Start start) throws IOException {
     LOG.info("Full resync from master: {}:{}", start.id(), start.offset());
     state = State.SYNC;
+    long takenNanos = engine.clock().nanos(); // a master replies as it begins the snapshot
     try (SyncFile file = data.newFile()) {
       master.download(file, 2 * engine.memory().hardLimit());
       CompletableFuture<Boolean> loaded = new CompletableFuture<>();
@@ -387,7 +388,7 @@ public final class MasterLink {
         while (isHeld() && !current.closed.isDone()) {
           pause(WAIT_MILLIS);
         }
-        boolean isLoaded = load(current, file, start);
+        boolean isLoaded = load(current, file, start, takenNanos);
         while (isLoaded && lacksPromisedDurability() && !current.closed.isDone()) {
           pause(WAIT_MILLIS);
         }
@@ -399,11 +400,11 @@ public final class MasterLink {
     }
   }
 
-  private boolean load(Attempt current, SyncFile file, MasterConnection.Start start)
+  private boolean load(Attempt current, SyncFile file, MasterConnection.Start start, long takenNanos)
       throws IOException {
     long begin = engine.ticker().nanos();
     try {
-      return data.load(file, start, current.closed, current::mayChangeData);
+      return data.load(file, start, takenNanos, current.closed, current::mayChangeData);
     } finally {
       long end = engine.ticker().nanos();
       current.nextLoadNanos = end + PAUSE_PER_LOAD * (end - begin);

@@ -105,12 +105,14 @@ final class ReplicaData {
   boolean load(
       SyncFile file,
       MasterConnection.Start start,
+      long takenNanos,
       CompletableFuture<?> abort,
       BooleanSupplier mayChange)
       throws IOException {
     try {
       return snapshots.load(
           file,
+          takenNanos,
           abort,
           new SyncSnapshots.Replacement() {
             @Override

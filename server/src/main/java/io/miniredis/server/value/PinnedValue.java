@@ -31,6 +31,9 @@ public interface PinnedValue {
   /** Remembers the backlog that the keyspace has counted for it, and returns the one before. */
   long swapCountedBacklog(long bytes);
 
+  /** The tick of the last change whose time the value knows; 0 for none. */
+  long lastChange();
+
   /** The last id that the value has generated. */
   long lastId();
 

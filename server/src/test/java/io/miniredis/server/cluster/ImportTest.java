@@ -1,5 +1,6 @@
 package io.miniredis.server.cluster;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.server.MiniRedis;
@@ -8,13 +9,18 @@ import io.miniredis.server.cluster.spi.ClusterProvider;
 import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.cluster.topology.ClusterLayout;
 import io.miniredis.server.config.table.Settings;
+import io.miniredis.server.engine.Engine;
+import io.miniredis.server.engine.clock.ManualClock;
 import io.miniredis.server.engine.memory.MemoryBudget;
 import io.miniredis.server.engine.memory.MemoryPurpose;
+import io.miniredis.server.queue.value.QueueValue;
 import io.miniredis.server.testing.TestLogs;
 import io.miniredis.server.testing.TestServer;
+import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.testkit.TestClient;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -23,6 +29,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the import of a single server's data into a cluster. */
 class ImportTest {
@@ -58,6 +66,28 @@ class ImportTest {
           assertThat(leader.member.heapBytes() + replica.member.heapBytes()).isLessThan(1 << 20);
           return second.engine().keyCounts().stream().anyMatch(db -> db.keys() == 800);
         });
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {7_200_000, -7_200_000})
+  void theQueuesOfAServerWhoseClockWasSteppedKeepTheirTimers(long step) throws IOException {
+    ManualClock clock = new ManualClock(first.clock().millis() - step);
+    try (MiniRedis single =
+        MiniRedis.builder().clock(clock).config("dir", directory.toString()).config("appendonly", "no").start()) {
+      single.execute("Q.PUT", "q", "x");
+      single.execute("Q.PAUSE", "q", "FOR", "3600000");
+      clock.adjust(Duration.ofMillis(step));
+      single.execute("SAVE");
+    }
+    ClusterNode leader = join(first, log);
+    leader.member.leads(1);
+    log.runUntil(leader.member, () -> leader.member.serving() != null);
+
+    Engine engine = first.engine();
+    engine.shards().exclusively(() -> {
+      QueueValue queue = (QueueValue) requireNonNull(engine.newKeyReader().open(Slice.of("q")).peek(1));
+      assertThat(queue.pauseEnd() - engine.monotonicMillis().now()).isEqualTo(3_600_000);
+    });
   }
 
   @Test

@@ -87,7 +87,7 @@ class JobGroupsModelTest {
 
   private void step() {
     String group = GROUPS.get(random.nextInt(GROUPS.size()));
-    switch (random.nextInt(26)) {
+    switch (random.nextInt(27)) {
       case 0, 1, 2, 3, 4 -> put(group);
       case 5, 6, 7, 8, 9, 10 -> get();
       case 11, 12, 13, 14, 15 -> any(job -> job.state == JobState.LEASED, this::endDelivery);
@@ -97,6 +97,7 @@ class JobGroupsModelTest {
       case 20 -> alter();
       case 21 -> reload();
       case 22 -> repair(group);
+      case 23 -> stepWallClock();
       default -> advance(1 + random.nextInt(30));
     }
   }
@@ -324,6 +325,12 @@ class JobGroupsModelTest {
     primary.advance(Duration.ofMillis(millis));
     replica.clock.advance(Duration.ofMillis(millis));
     model.advance(millis);
+  }
+
+  /** The model has no wall clock, so a step must change nothing. */
+  private void stepWallClock() {
+    (random.nextBoolean() ? primary : replica)
+        .clock.adjust(Duration.ofHours(random.nextBoolean() ? 2 : -2));
   }
 
   private void replicate() throws Exception {

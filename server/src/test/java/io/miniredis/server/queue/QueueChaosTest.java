@@ -78,12 +78,13 @@ class QueueChaosTest {
   }
 
   private void step() {
-    switch (random.nextInt(12)) {
+    switch (random.nextInt(13)) {
       case 0, 1, 2, 3 -> put();
       case 4, 5, 6 -> get();
       case 7, 8 -> end();
       case 9 -> leave();
       case 10 -> server.advance(Duration.ofMillis(random.nextInt(30)));
+      case 11 -> server.clock.adjust(Duration.ofHours(random.nextBoolean() ? 2 : -2));
       default -> operator.send(random.nextInt(8) == 0 ? "Q.PAUSE q0" : "Q.RESUME q0");
     }
   }

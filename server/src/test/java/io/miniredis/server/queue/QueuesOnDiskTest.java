@@ -181,7 +181,7 @@ class QueuesOnDiskTest {
     String queue = random.nextBoolean() ? "q" : "p";
     int id = 1 + random.nextInt(60);
     String command =
-        switch (random.nextInt(16)) {
+        switch (random.nextInt(17)) {
           case 0 -> "Q.PUT " + queue + " x" + random.nextInt(999);
           case 1 -> "Q.PUT " + queue + " y ID name" + id + " DELAY " + random.nextInt(50);
           case 2 -> "Q.MPUT p PRIORITY " + random.nextInt(3) + " VALUES 2 a b";
@@ -196,6 +196,11 @@ class QueuesOnDiskTest {
           case 12 -> "Q.CANCEL " + queue + " name" + id + " " + id;
           case 13 -> "Q.UPDATE " + queue + " name" + id + " PAYLOAD u" + later(random);
           case 14 -> random.nextInt(9) == 0 ? "Q.PURGE p" : "Q.RETRY p ALL";
+          case 15 -> {
+            clock.adjust(Duration.ofHours(random.nextBoolean() ? 2 : -2));
+            EngineAccess.of(server).serverCron().tick();
+            yield "PING";
+          }
           default -> {
             clock.advance(Duration.ofMillis(random.nextInt(20)));
             EngineAccess.of(server).serverCron().tick();

@@ -57,7 +57,7 @@ class RandomFlowsTest extends ChangeLogTestBase {
   private void step() {
     String queue = oneOf(QUEUES);
     String id = oneOf("j1", "j2", "" + random.nextInt(12));
-    switch (random.nextInt(20)) {
+    switch (random.nextInt(21)) {
       case 0, 1 ->
           send(
               "Q.PUT "
@@ -76,6 +76,7 @@ class RandomFlowsTest extends ChangeLogTestBase {
       case 16 ->
           send(oneOf("Q.RETRY " + queue + " ALL", "Q.UPDATE " + queue + " " + id + " RESET"));
       case 17 -> changeAWholeQueue(queue);
+      case 18 -> local.clock.adjust(Duration.ofHours(random.nextBoolean() ? 2 : -2));
       default -> local.advance(Duration.ofMillis(random.nextInt(15)));
     }
   }

@@ -52,7 +52,7 @@ class RandomQueueCommandsTest extends ChangeLogTestBase {
   private void step() {
     String id = "j" + random.nextInt(8);
     String change = perhaps("PRIORITY " + random.nextInt(3)) + perhaps("DELAY 9");
-    switch (random.nextInt(16)) {
+    switch (random.nextInt(17)) {
       case 0, 1, 2, 3 ->
           send(
               "Q.PUT q p"
@@ -77,6 +77,7 @@ class RandomQueueCommandsTest extends ChangeLogTestBase {
                   "Q.RETRY q ALL GROUP b WAKE",
                   "Q.RETRY " + oneOf("q ", "d ") + id + " PAYLOAD edited"));
       case 13 -> changeTheWholeQueue();
+      case 14 -> local.clock.adjust(Duration.ofHours(random.nextBoolean() ? 2 : -2));
       default -> local.advance(Duration.ofMillis(random.nextInt(20)));
     }
   }

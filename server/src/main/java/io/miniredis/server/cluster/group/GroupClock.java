@@ -14,6 +14,7 @@ import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.engine.clock.Clock;
+import io.miniredis.server.engine.clock.ClockOffset;
 import io.miniredis.server.engine.clock.MemberClock;
 import io.miniredis.server.engine.clock.MonotonicMillis;
 import java.util.ArrayList;
@@ -34,8 +35,11 @@ import org.slf4j.LoggerFactory;
  * rounds.
  *
  * <p>The job queue's timers use a monotonic millisecond counter, the <em>ticks</em>. It must never
- * go back, so it starts from its last value in the log. It follows the group's time until that is
- * <em>settled</em>, which means that its bounds have once been within the maximum skew.
+ * go back, so it starts from its last value in the log, and a member that has restarted copies it
+ * from the others. Only if none of them has kept counting does the leader read the downtime from
+ * the group's time: its ticks then follow that time, minus the {@link ClockOffset} in the log,
+ * until it is <em>settled</em>, which means that its bounds have once been within the maximum
+ * skew. The offset is held until then. Later steps of the time change only the offset.
  *
  * <p>Rounds run on the control loop. Any thread may write or copy the time.
  */
@@ -67,7 +71,7 @@ public final class GroupClock {
   }
 
   private record Answer(
-      Reading machine, Reading time, boolean hasTime, boolean isSettled, long tick) {}
+      Reading machine, Reading time, boolean hasTime, boolean hasTicks, long tick) {}
 
   private final GroupMember member;
   private final ClusterRpc rpc;
@@ -103,7 +107,8 @@ public final class GroupClock {
     isShared = !(clock instanceof MemberClock);
     this.clock = isShared ? new MemberClock(clock) : (MemberClock) clock;
     if (!isShared) {
-      ticks.startAtZero();
+      ticks.offset().hold();
+      ticks.restartAt(0); // a member does not trust its wall clock
       member.set(Flag.LACKS_TIME, true);
     }
     rpc.handleOnDataPath(
@@ -154,6 +159,11 @@ public final class GroupClock {
     return !member.status().is(Flag.LACKS_TIME);
   }
 
+  /** Whether this member's ticks have made up for its downtime, and just run from now on. */
+  private boolean hasTicks() {
+    return !ticks.offset().isHeld();
+  }
+
   /**
    * Returns this node's monotonic time in microseconds. A follower notes it when it sends a request
    * to the leader, so that {@link #copy} can allow for the round trip.
@@ -165,15 +175,15 @@ public final class GroupClock {
   WireWriter write(WireWriter out) {
     // Read the flags before the clocks, so that a time is never reported as known or reliable if it
     // was read before it became so.
-    out.flag(hasTime()).flag(isSettled);
+    out.flag(hasTime()).flag(hasTicks());
     return out.number(clock.machine().micros()).number(clock.micros()).number(ticks.now() - 1);
   }
 
   private Answer read(WireReader in, long asked) {
     boolean hasTime = in.flag();
-    boolean settled = in.flag();
+    boolean hasTicks = in.flag();
     return new Answer(
-        reading(in.number(), asked), reading(in.number(), asked), hasTime, settled, in.number());
+        reading(in.number(), asked), reading(in.number(), asked), hasTime, hasTicks, in.number());
   }
 
   private Reading reading(long micros, long asked) {
@@ -191,7 +201,11 @@ public final class GroupClock {
       // Advance our monotonic millisecond counter to the leader's, because ours stands still while
       // a virtual machine is suspended.
       ticks.continueFrom(leader.tick);
-      adopted(leader.isSettled);
+      if (leader.hasTicks) {
+        isSettled = true;
+        ticks.offset().release();
+      }
+      member.set(Flag.LACKS_TIME, false);
     }
   }
 
@@ -293,11 +307,18 @@ public final class GroupClock {
       bounds = bounds.union(previous);
     }
     correct(bounds, isRunning);
-    adopted(bounds.width() <= maxSkew());
+    isSettled |= bounds.width() <= maxSkew();
+    member.set(Flag.LACKS_TIME, false);
     if (checkedTerm != term) {
-      answers.forEach(answer -> ticks.continueFrom(Math.min(answer.tick, clock.millis())));
+      copyTicks(answers);
       checkedTerm = term;
       serve.run();
+    } else if (member.serving() != null && !hasTicks()) {
+      if (ticksByTime() - ticks.now() > TOLERANCE_MILLIS) {
+        member.restartTimersAfter(this::catchUpTicks);
+      } else if (isSettled) {
+        ticks.offset().release();
+      }
     }
     // If the members' clocks agree but the group's time is not yet confirmed within the maximum
     // skew, poll again at once. Until then, keys get expiry times that are too early.
@@ -326,17 +347,31 @@ public final class GroupClock {
     }
   }
 
-  private void adopted(boolean settles) {
-    if (!isSettled) {
-      Runnable leap = () -> ticks.continueFrom(clock.millis());
-      if (member.serving() == null) {
-        leap.run();
-      } else if (clock.millis() - ticks.now() > TOLERANCE_MILLIS) {
-        member.restartTimersAfter(leap);
-      }
-      isSettled = settles;
+  /** Continues the ticks of the members that have kept counting, if there are any. */
+  private void copyTicks(List<Answer> answers) {
+    List<Answer> counting = answers.stream().filter(Answer::hasTicks).toList();
+    counting.forEach(answer -> ticks.continueFrom(answer.tick));
+    if (!counting.isEmpty()) {
+      ticks.offset().release();
     }
-    member.set(Flag.LACKS_TIME, false);
+  }
+
+  /**
+   * Makes the ticks of a leader leap over a time in which no member has counted them. The log must
+   * be applied, since it has the offset, and all shards must be locked.
+   */
+  public void catchUpTicks() {
+    if (!isShared && !hasTicks()) {
+      boolean isFinal = isSettled; // first, since a round may correct the time meanwhile
+      ticks.continueFrom(ticksByTime());
+      if (isFinal) {
+        ticks.offset().release();
+      }
+    }
+  }
+
+  private long ticksByTime() {
+    return clock.millis() - ticks.offset().recorded();
   }
 
   private long maxSkew() {

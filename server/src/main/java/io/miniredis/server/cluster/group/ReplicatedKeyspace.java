@@ -15,6 +15,7 @@ import io.miniredis.server.persistence.GroupSnapshot;
 import io.miniredis.server.persistence.InitialData;
 import io.miniredis.server.persistence.Persistence;
 import io.miniredis.server.persistence.digest.DigestSnapshot;
+import io.miniredis.server.persistence.snapshot.ForeignTicks;
 import io.miniredis.server.scripting.LazyScripting;
 import io.miniredis.server.value.Value;
 import io.miniredis.server.value.bytes.HashSlot;
@@ -181,7 +182,7 @@ public final class ReplicatedKeyspace {
    * @return the loaded data as an RDB file for the other members; the caller must close it
    */
   SpillBuffer importKeys(InitialData files, Runnable check) throws IOException {
-    replace(DataReplacer.Source.RAFT_DATASET, files::load);
+    replace(DataReplacer.Source.RAFT_DATASET, () -> ForeignTicks.importInto(engine, files::load));
     exclusively(check::run);
     SpillBuffer rdb = newSpillBuffer();
     try (GroupSnapshot snapshot = beginSnapshot()) {

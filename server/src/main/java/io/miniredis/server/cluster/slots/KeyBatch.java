@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.miniredis.protocol.ReplyWriter;
 import io.miniredis.server.engine.Call;
+import io.miniredis.server.engine.spec.FeatureVersion;
 import io.miniredis.server.persistence.snapshot.KeyDump;
 import io.miniredis.server.value.HeapMeter;
 import io.miniredis.server.value.table.PackedRecord;
@@ -43,7 +44,9 @@ final class KeyBatch {
     long bytes = key.metadata().heapBytes(1);
     sizes = sizes.plus(name, bytes);
     long expiry = key.expiry(1);
-    command(5, "RESTORE", name, Long.toString(expiry == PackedRecord.NO_EXPIRY ? 0 : expiry));
+    // Only this form converts the ticks of a queue, which needs the offset in its payload.
+    boolean hasOffset = key.activeFeatureVersion() >= FeatureVersion.CLOCK_STEPS;
+    command(5, hasOffset ? "RESTORE-ASKING" : "RESTORE", name, Long.toString(expiry == PackedRecord.NO_EXPIRY ? 0 : expiry));
     heap.add(2L * name.length());
     addWithoutCopy(KeyDump.of(key, 1, heap));
     out.bulk("ABSTTL");

@@ -9,12 +9,14 @@ import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.Command;
 import io.miniredis.server.engine.changelog.Effects;
+import io.miniredis.server.engine.clock.MonotonicMillis;
 import io.miniredis.server.engine.keyspace.LoadingState;
 import io.miniredis.server.engine.memory.MemoryNeed;
 import io.miniredis.server.engine.spec.AclCategory;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.CommandFlag;
 import io.miniredis.server.engine.spec.CommandSpec;
+import io.miniredis.server.engine.spec.FeatureVersion;
 import io.miniredis.server.engine.spec.KeyspaceEvent;
 import io.miniredis.server.engine.spec.OptionReader;
 import io.miniredis.server.persistence.rdb.DumpPayload;
@@ -23,7 +25,11 @@ import io.miniredis.server.persistence.rdb.RdbType;
 import io.miniredis.server.persistence.rdb.RdbVisitor;
 import io.miniredis.server.persistence.rdb.UnsupportedValueException;
 import io.miniredis.server.persistence.rdb.ValueReader;
+import io.miniredis.server.persistence.snapshot.ForeignTicks;
+import io.miniredis.server.persistence.snapshot.KeyDump;
 import io.miniredis.server.value.HeapMeter;
+import io.miniredis.server.value.PinnedValue;
+import io.miniredis.server.value.TimeShift;
 import io.miniredis.server.value.Value;
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.table.PackedRecord;
@@ -35,7 +41,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Puts a value of DUMP under a key, from here or in a server of Redis up to 8.12 or Valkey up to
  * 9.2. The time to live is in milliseconds from now, or with ABSTTL since the epoch; 0 means no
- * expiry. A time that has passed already leaves no key.
+ * expiry. A time that has passed already leaves no key. The times in a queue of another server are
+ * converted by {@link ForeignTicks}.
  *
  * <p>Checked in this order: the options one by one with their numbers, IDLETIME and FREQ excluding
  * each other; that the key does not exist, unless REPLACE is given; the time to live; version and
@@ -123,9 +130,13 @@ final class Restore implements Command {
     long ttl = call.longArg(2);
     require(ttl >= 0, BAD_TTL);
     Slice text = new Slice();
-    Value value = read(call, text);
+    Payload restored = read(call, text);
+    Value value = restored.value;
     if (value != null) {
       call.requireFeatures(value.featureVersion(), "This value");
+    }
+    if (restored.clockOffset != KeyDump.NO_OFFSET) {
+      call.requireFeatures(FeatureVersion.CLOCK_STEPS, "This value");
     }
     call.permissions().requireLinks(1, value);
     if (cluster.get().hasSlots() && !call.isReplayed()) {
@@ -139,13 +150,17 @@ final class Restore implements Command {
         propagateDeletion(call);
       }
     } else {
+      restored = withOwnTicks(call, restored);
       String replaced = call.typeToNotify(1);
-      put(call, value, text, expiry);
+      put(call, restored.value, text, expiry);
+      if (restored.clockOffset != KeyDump.NO_OFFSET) {
+        call.monotonicMillis().offset().recorded(restored.clockOffset);
+      }
       call.metadata().access(1, idle, (int) frequency);
       call.changed(1, RESTORED);
       call.notifyOverwritten(1, replaced);
       if (call.propagation().isPropagated()) {
-        propagate(call, expiry, idle, frequency);
+        propagate(call, restored.bytes, expiry, idle, frequency);
       }
     }
     call.reply().simple(SharedReplies.OK);
@@ -159,11 +174,52 @@ final class Restore implements Command {
 
   /** The payload. An ignored checksum is removed, since it would fail in the append-only file. */
   private Slice payload(Call call) {
-    return debugSwitches.skipsChecksums() ? DumpPayload.withoutChecksum(call.arg(3)) : call.arg(3);
+    return debugSwitches.skipsChecksums() ? DumpPayload.withoutChecksum(call.arg(3)) : call.arg(3, new Slice());
   }
 
-  private @Nullable Value read(Call call, Slice text) {
-    RdbInput in = DumpPayload.open(payload(call));
+  /**
+   * A payload, and its content.
+   *
+   * @param value null for a string
+   */
+  private record Payload(Slice bytes, @Nullable Value value, long clockOffset) {}
+
+  /**
+   * Returns the payload to store and to log. A pinned value in it has the ticks of this server, and
+   * an offset is this server's too. A logged RESTORE is converted already, whereas the migration of
+   * a slot replays RESTORE-ASKING with the ticks of another shard.
+   */
+  private static Payload withOwnTicks(Call call, Payload given) {
+    Value value = given.value;
+    if (!(value instanceof PinnedValue)
+        || !(call.isReplayed()
+            ? call.argIs(0, "RESTORE-ASKING")
+            : call.hasFeatures(FeatureVersion.CLOCK_STEPS))) {
+      return given;
+    }
+    MonotonicMillis ticks = call.monotonicMillis();
+    boolean hasOffset = given.clockOffset != KeyDump.NO_OFFSET;
+    long shift =
+        ticks.offset().hasDumped(DumpPayload.checksum(call.arg(3)))
+            ? 0
+            : ForeignTicks.shiftFor(value, hasOffset ? given.clockOffset : 0, ticks, call.time());
+    long offset = ticks.offset().measure();
+    if (shift == 0 && !hasOffset && !ticks.offset().isUnrecorded()) {
+      return given;
+    }
+    HeapMeter heap = new HeapMeter(call.memory()::reserveWorking);
+    if (shift != 0) {
+      heap.add(value.bytes());
+      value = value.shifted(new TimeShift(0, shift, call.time()));
+    }
+    return call.propagation().isPropagated()
+        ? new Payload(Slice.of(KeyDump.forLog(value, offset, heap)), value, offset)
+        : new Payload(given.bytes, value, KeyDump.NO_OFFSET);
+  }
+
+  private Payload read(Call call, Slice text) {
+    Slice payload = payload(call);
+    RdbInput in = DumpPayload.open(payload);
     if (in == null) {
       throw BAD_FOOTER;
     }
@@ -173,10 +229,11 @@ final class Restore implements Command {
       in.reserveIn(meterFor(call, type));
       ValueReader reader = new ValueReader(call.limits(), isStrict());
       Value value = reader.read(type, in, text);
+      long clockOffset = KeyDump.readOffset(value, in);
       if (in.remaining() == 0 && (value == null || !value.isEmpty())) {
         long bytes = value == null ? text.length() : value.bytes();
         call.memory().keep(bytes - call.length(3)); // the payload is reserved as data already
-        return value;
+        return new Payload(payload, value, clockOffset);
       }
     } catch (UnsupportedValueException e) {
       throw CommandError.of(BAD_FORMAT.getMessage() + ": " + e.getMessage() + " is not supported");
@@ -210,9 +267,9 @@ final class Restore implements Command {
     }
   }
 
-  private void propagate(Call call, long expiry, long idle, long frequency) {
+  private static void propagate(Call call, Slice payload, long expiry, long idle, long frequency) {
     Effects effect = call.propagation().effect("RESTORE").add(call.arg(1));
-    effect.add(expiry == PackedRecord.NO_EXPIRY ? 0 : expiry).add(payload(call));
+    effect.add(expiry == PackedRecord.NO_EXPIRY ? 0 : expiry).add(payload);
     effect.add("REPLACE").add("ABSTTL");
     if (idle != RdbVisitor.UNKNOWN) {
       effect.add("IDLETIME").add(idle);

@@ -5,9 +5,9 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * The monotonic millisecond clock for timers of values, such as job delays and leases; a reading is
- * called a tick. It starts at the epoch time of the server's start, so ticks can be persisted and
- * stay meaningful after a restart. If the wall clock was set back in between, it continues from the
- * persisted tick.
+ * called a tick. It starts at the epoch time of the server's start, and ignores steps of the wall
+ * clock, which only change its {@link ClockOffset}. Once data is loaded, it continues that data's
+ * ticks.
  */
 public final class MonotonicMillis {
   private static final long NANOS_PER_TICK = 1_000_000;
@@ -17,14 +17,20 @@ public final class MonotonicMillis {
   private static final int MAX_ADVANCES = 64;
 
   private final Clock clock;
+  private final ClockOffset offset;
   private final AtomicLong lastStamp = new AtomicLong();
-  private final AtomicLong skipped = new AtomicLong();
   private final AtomicLong base = new AtomicLong();
   private volatile long[] advances = {}; // the last ones, as pairs of begin and end
 
   public MonotonicMillis(Clock clock) {
     this.clock = clock;
     base.set(clock.millis() - Math.floorDiv(clock.nanos(), NANOS_PER_TICK));
+    offset = new ClockOffset(clock, this);
+  }
+
+  /** How far the wall clock is ahead of this one. */
+  public ClockOffset offset() {
+    return offset;
   }
 
   /**
@@ -38,11 +44,29 @@ public final class MonotonicMillis {
   }
 
   /**
-   * Restarts this clock at 0 instead of the epoch time, since a member of a replication group does
-   * not trust its wall clock. Call it before any data is loaded.
+   * Sets this clock to a tick, also an earlier one. No value may have a running timer. A tick that
+   * {@link #continueFrom} would ignore is ignored here too.
    */
-  public void startAtZero() {
-    base.set(-Math.floorDiv(clock.nanos(), NANOS_PER_TICK));
+  public void restartAt(long tick) {
+    if (tick <= LATEST) {
+      base.set(tick - Math.floorDiv(clock.nanos(), NANOS_PER_TICK));
+    }
+  }
+
+  /** The tick at which the underlying clock showed 0. It changes only when this clock leaps. */
+  public long origin() {
+    return base.get();
+  }
+
+  /** Leaps forward to where this clock would be with an earlier {@link #origin}. */
+  public void continueFromOrigin(long origin) {
+    base.accumulateAndGet(origin, Math::max);
+  }
+
+  /** Forgets what refers to earlier ticks, since this clock now continues those of other data. */
+  public void forgetPast() {
+    forgetAdvances();
+    offset.forgetDumps();
   }
 
   /**
@@ -68,9 +92,11 @@ public final class MonotonicMillis {
    * clock back.
    */
   public void skipTo(long tick) {
-    long before = base.get();
-    continueFrom(tick);
-    skipped.addAndGet(base.get() - before);
+    synchronized (offset) { // so that no measurement sees the leap alone
+      long before = base.get();
+      continueFrom(tick);
+      offset.skipped(base.get() - before);
+    }
   }
 
   /**
@@ -122,12 +148,9 @@ public final class MonotonicMillis {
     return endOfAdvance(after(millis));
   }
 
-  /**
-   * Converts a time of this clock to milliseconds since the epoch. The result is off if the wall
-   * clock has been adjusted.
-   */
+  /** Converts a tick to milliseconds since the epoch, by the wall clock as it is set now. */
   public long toEpochMillis(long tick) {
-    return tick - skipped.get();
+    return tick + offset.measure();
   }
 
   /** Returns the current time in monotonic milliseconds (a tick), rounded down. */

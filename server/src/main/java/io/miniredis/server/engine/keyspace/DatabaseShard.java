@@ -722,6 +722,11 @@ public final class DatabaseShard {
 
   // ---- pinned values
 
+  /** One of the keys with a pinned value; null if there is none. */
+  public @Nullable KeyEntry anyPinned() {
+    return pinnedKeys.size(false) == 0 ? null : pinnedKeys.all().iterator().next();
+  }
+
   void readPinnedMetrics(long now, List<PinnedValue.Metrics> into) {
     for (KeyEntry entry : pinnedKeys.all()) {
       into.add(((PinnedValue) entry.value).metrics(database, entry.key(), now));

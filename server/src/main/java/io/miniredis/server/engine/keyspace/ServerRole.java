@@ -33,9 +33,7 @@ public final class ServerRole {
     writeRefusal.holdsHalfTransaction(false);
     change(false);
     downtime.ended(); // consumers get time to extend their leases
-    for (Shard shard : shards.array()) {
-      shard.alarm.scheduleAtNanos(clock.nanos());
-    }
+    shards.restartTimers(clock.nanos());
   }
 
   /**

@@ -250,4 +250,16 @@ public final class Shards {
     }
     return all;
   }
+
+  /** Makes the timers of values fire at a time of the clock, from when they are set anew. */
+  public void restartTimers(long nanos) {
+    for (Shard shard : shards) {
+      shard.lock();
+      try {
+        shard.alarm.scheduleAtNanos(nanos);
+      } finally {
+        shard.unlock();
+      }
+    }
+  }
 }

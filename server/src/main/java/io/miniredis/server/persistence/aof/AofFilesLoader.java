@@ -6,6 +6,7 @@ import io.miniredis.server.persistence.disk.DataException;
 import io.miniredis.server.persistence.disk.Disk;
 import io.miniredis.server.persistence.disk.LoadLimit;
 import io.miniredis.server.persistence.disk.Prewriter;
+import io.miniredis.server.persistence.disk.TickRecovery;
 import java.io.IOException;
 import java.nio.channels.SeekableByteChannel;
 import java.nio.file.NoSuchFileException;
@@ -67,6 +68,15 @@ final class AofFilesLoader {
    *     offset if known
    */
   Tail load(AofFiles files, AofManifest manifest) throws IOException {
+    try (TickRecovery ticks = new TickRecovery(engine)) {
+      ticks.reached(0);
+      Tail tail = loadInOrder(files, manifest);
+      ticks.complete();
+      return tail;
+    }
+  }
+
+  private Tail loadInOrder(AofFiles files, AofManifest manifest) throws IOException {
     List<AofManifest.Entry> all = new ArrayList<>(manifest.changes());
     if (manifest.base() != null) {
       all.add(0, manifest.base());

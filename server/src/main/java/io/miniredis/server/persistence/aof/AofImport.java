@@ -4,6 +4,7 @@ import io.miniredis.server.engine.Engine;
 import io.miniredis.server.persistence.disk.DataException;
 import io.miniredis.server.persistence.disk.Disk;
 import io.miniredis.server.persistence.disk.LoadLimit;
+import io.miniredis.server.persistence.disk.TickRecovery;
 import java.io.IOException;
 import java.nio.file.Path;
 
@@ -63,6 +64,9 @@ public final class AofImport {
    * @param last whether the file may end in an incomplete command
    */
   public void load(Path file, boolean last) throws IOException {
-    new AofFilesLoader(engine, disk, bases, false, limit).load(file, last, false);
+    try (TickRecovery ticks = new TickRecovery(engine)) {
+      new AofFilesLoader(engine, disk, bases, false, limit).load(file, last, false);
+      ticks.complete();
+    }
   }
 }

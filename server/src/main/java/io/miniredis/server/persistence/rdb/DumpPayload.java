@@ -94,6 +94,12 @@ public final class DumpPayload {
     return in;
   }
 
+  /** The checksum at the end of a valid payload. */
+  public static long checksum(Slice payload) {
+    int end = payload.offset() + payload.length();
+    return (long) ByteArrayViews.LONG_LE.get(payload.array(), end - Long.BYTES);
+  }
+
   /** Returns a copy of a payload that {@link #open} accepts whatever its checksum was. */
   public static Slice withoutChecksum(Slice payload) {
     byte[] copy = payload.toBytes();

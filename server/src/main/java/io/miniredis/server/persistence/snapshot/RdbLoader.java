@@ -1,18 +1,24 @@
 package io.miniredis.server.persistence.snapshot;
 
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
+
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.engine.Engine;
+import io.miniredis.server.engine.clock.ClockOffset;
+import io.miniredis.server.engine.clock.MonotonicMillis;
 import io.miniredis.server.engine.keyspace.Dataset;
 import io.miniredis.server.engine.spec.FeatureVersion;
 import io.miniredis.server.persistence.disk.DataException;
 import io.miniredis.server.persistence.disk.Disk;
 import io.miniredis.server.persistence.disk.KeyDelay;
 import io.miniredis.server.persistence.disk.LoadLimit;
+import io.miniredis.server.persistence.disk.TickRecovery;
 import io.miniredis.server.persistence.rdb.KeyFormatter;
 import io.miniredis.server.persistence.rdb.RdbException;
 import io.miniredis.server.persistence.rdb.RdbInput;
 import io.miniredis.server.persistence.rdb.RdbReader;
 import io.miniredis.server.persistence.rdb.RdbVisitor;
+import io.miniredis.server.value.PinnedValue;
 import io.miniredis.server.value.Value;
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.string.StringValue;
@@ -50,8 +56,10 @@ public final class RdbLoader implements RdbVisitor {
   private final int databases;
   private final long now;
   private final KeyDelay delay;
+  private final TickRecovery ticks;
   private final Set<String> skipped = new HashSet<>();
   private final ExtensionFields extensionFields = new ExtensionFields();
+  private @Nullable SnapshotClock clock;
   private int database;
   private int streamDatabase;
   private long lastTick; // of all values
@@ -66,7 +74,9 @@ public final class RdbLoader implements RdbVisitor {
       RdbInput in,
       Path file,
       Kind kind,
-      LoadLimit limit) {
+      LoadLimit limit,
+      TickRecovery ticks) {
+    this.ticks = ticks;
     this.limit = limit;
     this.kind = kind;
     this.file = file;
@@ -153,10 +163,39 @@ public final class RdbLoader implements RdbVisitor {
       Kind kind,
       LoadLimit limit)
       throws IOException {
+    return load(engine, functionStore, channel, file, kind, limit, null);
+  }
+
+  /**
+   * Loads the snapshot of a master, whose ticks this server then continues. It needs no wall clock
+   * for that, since the two machines may disagree.
+   *
+   * @param takenNanos when the master has taken the snapshot, on this server's clock
+   */
+  public static Outcome loadFromMaster(
+      Engine engine,
+      FunctionStore functionStore,
+      SeekableByteChannel channel,
+      Path file,
+      long takenNanos)
+      throws IOException {
+    LoadLimit limit = LoadLimit.strict(engine);
+    return load(engine, functionStore, channel, file, Kind.MASTER, limit, takenNanos);
+  }
+
+  private static Outcome load(
+      Engine engine,
+      FunctionStore functionStore,
+      SeekableByteChannel channel,
+      Path file,
+      Kind kind,
+      LoadLimit limit,
+      @Nullable Long takenNanos)
+      throws IOException {
     long size = channel.size();
-    try {
+    try (TickRecovery ticks = new TickRecovery(engine)) {
       RdbInput in = new RdbInput(channel, size);
-      RdbLoader loader = new RdbLoader(engine, functionStore, in, file, kind, limit);
+      RdbLoader loader = new RdbLoader(engine, functionStore, in, file, kind, limit, ticks);
       boolean checks =
           engine.config().get(Settings.RDBCHECKSUM) && !engine.debugSwitches().skipsChecksums();
       new RdbReader(in, engine.limits(), checks, loader).read();
@@ -166,7 +205,7 @@ public final class RdbLoader implements RdbVisitor {
       channel.position(in.offset());
       loader.restoreExtensions();
       loader.checkLimit();
-      loader.continueClock(loader.lastTick);
+      loader.continueClock(takenNanos);
       LOG.info(
           "Done loading RDB, keys loaded: {}, keys expired: {}{}.",
           loader.loaded,
@@ -192,6 +231,9 @@ public final class RdbLoader implements RdbVisitor {
     }
     if (kind == Kind.MASTER && name.toString().equals(STREAM_DATABASE) && text.isLong()) {
       streamDatabase = checked("a stream in", Math.max(0, text.asLong()));
+    }
+    if (name.toString().equals(SnapshotClock.FIELD)) {
+      clock = SnapshotClock.parse(text.toString());
     }
     if (name.toString().endsWith("-ver")) { // redis-ver, valkey-ver
       LOG.info("Loading RDB produced by version {}", text);
@@ -273,12 +315,14 @@ public final class RdbLoader implements RdbVisitor {
     }
     if (kind == Kind.MERGED) {
       keys.remove(database, key);
-    } else if (value != null && kind == Kind.MASTER) {
-      lastTick = Math.max(lastTick, value.lastTick());
-    } else if (value != null) {
-      continueClock(value.lastTick());
     }
     Value stored = value == null && in.isOwn(text) ? StringValue.owning(text.array()) : value;
+    if (value != null && joinsRunningClock()) {
+      long offset = clock == null ? 0 : clock.offset();
+      stored = ForeignTicks.convert(value, offset, engine.monotonicMillis(), now);
+    } else if (value instanceof PinnedValue pinned && pinned.lastChange() <= ClockOffset.MAX_MILLIS) {
+      lastTick = Math.max(lastTick, pinned.lastChange());
+    }
     uncheckedBytes += key.length() + (stored == null ? text.length() : stored.bytes());
     if (!keys.add(database, key, stored, text, expiry, idleSeconds, frequency)) {
       throw in.corrupt("the key " + describe(key) + " is in the file twice");
@@ -287,10 +331,29 @@ public final class RdbLoader implements RdbVisitor {
     delay.sleep(loaded);
   }
 
-  private void continueClock(long tick) {
-    if (tick > 0) {
-      engine.monotonicMillis().continueFrom(tick);
-      engine.monotonicMillis().stamp(tick);
+  /** Whether the keys are added to others, whose ticks must go on as they are. */
+  private boolean joinsRunningClock() {
+    return kind == Kind.MERGED && !ticks.setsTicks();
+  }
+
+  private void continueClock(@Nullable Long takenNanos) {
+    if (joinsRunningClock()) {
+      return;
+    }
+    MonotonicMillis own = engine.monotonicMillis();
+    own.stamp(lastTick);
+    if (clock != null) {
+      own.offset().recorded(clock.offset());
+      ticks.reached(Math.max(clock.tick(), lastTick));
+    } else if (kind == Kind.MASTER) {
+      ticks.reached(lastTick);
+    } else {
+      own.continueFrom(lastTick);
+    }
+    if (clock != null && takenNanos != null) {
+      ticks.completeAt(clock.tick() + NANOSECONDS.toMillis(engine.clock().nanos() - takenNanos));
+    } else {
+      ticks.complete();
     }
   }
 

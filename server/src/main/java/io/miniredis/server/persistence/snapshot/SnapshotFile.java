@@ -68,6 +68,7 @@ public final class SnapshotFile implements AppendOnlyFile.Base {
   private @Nullable FileOwner owner; // of a file that is, or may become, a base
   private String group = "";
   private int featureVersion; // of a snapshot for the Raft log
+  private SnapshotClock clock = new SnapshotClock(0, 0);
   private long checksum;
   private long unforced;
   private int database = NONE;
@@ -107,6 +108,7 @@ public final class SnapshotFile implements AppendOnlyFile.Base {
               group = cluster == null ? "" : cluster.groupId();
               featureVersion = cluster != null && isBase ? cluster.featureVersion() : 0;
               dataVersion = engine.config().get(Settings.APPENDONLY) ? 0 : engine.clock().millis();
+              clock = SnapshotClock.of(engine, isBase);
               moment.run();
             });
     long took = engine.clock().nanos() - begin;
@@ -334,6 +336,7 @@ public final class SnapshotFile implements AppendOnlyFile.Base {
     writer.writeAux("used-mem", Long.toString(engine.memory().used()));
     writer.writeAux("aof-base", isBase ? "1" : "0");
     writer.writeAux(SnapshotHead.VERSION, Long.toString(dataVersion));
+    writer.writeAux(SnapshotClock.FIELD, clock.text());
     if (sameAs != null) {
       writer.writeAux(SnapshotHead.SAME_AS, sameAs);
     }

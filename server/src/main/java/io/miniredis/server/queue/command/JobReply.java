@@ -57,7 +57,7 @@ final class JobReply {
     bulk(map.key("payload"), job.payload(text));
     map.put("deliveries", job.deliveries());
     map.put("priority", job.priority());
-    map.put("put", job.putAt());
+    map.put("put", call.monotonicMillis().toEpochMillis(job.putAt()));
     long due = job.state() == JobState.SUSPENDED ? job.deadline() : job.due();
     map.put(
         "due-in",
@@ -188,7 +188,7 @@ final class JobReply {
     map.key("payload").nil();
     map.put("deliveries", job.deliveries());
     map.put("priority", job.priority());
-    map.put("put", job.putAt());
+    map.put("put", call.monotonicMillis().toEpochMillis(job.putAt()));
     map.put("due-in", -1);
     map.put("error", job.error().isEmpty() ? null : job.error());
     map.put("finished", call.monotonicMillis().toEpochMillis(job.finishedAt()));

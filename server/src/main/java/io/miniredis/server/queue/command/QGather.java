@@ -412,7 +412,7 @@ final class QGather implements Command {
                   target,
                   null,
                   section.payload(call, i),
-                  call.time(),
+                  QueueArguments.putTime(call, now),
                   0,
                   parent.priority(),
                   now);

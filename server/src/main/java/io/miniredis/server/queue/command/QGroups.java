@@ -74,7 +74,7 @@ final class QGroups implements Command {
     }
     map.put("paused", group != null && group.isPaused() ? 1 : 0);
     QueueJob first = group == null ? null : group.firstReady();
-    map.put("next-age", first == null ? -1 : Math.max(0, call.now() - first.putAt()));
+    map.put("next-age", first == null ? -1 : QueueArguments.age(call, first));
     if (group != null) {
       describeWait(map, queue, group);
       if (group.pauseEnd() != 0) {

@@ -49,7 +49,7 @@ final class QInfo implements Command {
     }
     ReplyMap reply = new ReplyMap(call.reply());
     QueueInfoReply.options(reply, queue.options());
-    QueueInfoReply.jobs(reply, queue, call.now());
+    QueueInfoReply.jobs(call, reply, queue);
     QueueInfoReply.totals(reply, queue.totals());
     reply.put("waiting-gets", call.block().waiting(1, QueueValue.TYPE, QueueValue.GET));
     reply.put("waiting-puts", QueueCapacity.waitingPuts(call));

@@ -329,7 +329,7 @@ final class QPutOptions {
     QueueJob waiting = replaced.isWaiting() ? replaced : replaced.successor();
     long left = delay;
     if (maxDelay > 0 && waiting != null) {
-      left = Math.min(delay, maxDelay - Math.max(0, call.time() - waiting.putAt()));
+      left = Math.min(delay, maxDelay - QueueArguments.age(call, waiting));
     }
     long due = left <= 0 ? 0 : left == delay ? due(call) : call.monotonicMillis().after(left);
     return reset ? due : Math.max(due, replaced.heldUntil());
@@ -342,8 +342,9 @@ final class QPutOptions {
     boolean hasLateWorker = former != null && former.hasLostLease();
     Slice keptGroup = former == null || group > 0 ? null : groupOfSuccessor(former);
     DeadJobIds.free(call, queue, former, this);
+    long putAt = QueueArguments.putTime(call, now);
     QueueJob job =
-        QueueOperations.PUT.apply(call, queue, jobId, payload, call.time(), due, priority, now);
+        QueueOperations.PUT.apply(call, queue, jobId, payload, putAt, due, priority, now);
     token.add(job);
     if (reset) {
       QueueOperations.ATTRIBUTE.apply(call, 1, queue, job, JobAttribute.RESET, new Slice());

@@ -261,6 +261,19 @@ final class QueueArguments {
     return job;
   }
 
+  /**
+   * The time of a put that happens now, as a tick. Unlike {@code now}, the current tick, it is
+   * shown as exactly the time of the command.
+   */
+  static long putTime(Call call, long now) {
+    return call.monotonicMillis().offset().tickOf(call.time(), now);
+  }
+
+  /** The milliseconds since a job was put. */
+  static long age(Call call, QueueJob job) {
+    return Math.max(0, putTime(call, call.monotonicMillis().now()) - job.putAt());
+  }
+
   /** Returns the job's step with the given name; throws if there is none. */
   static JobStep step(QueueJob job, Slice name) {
     JobStep step = job.flow().step(name);

@@ -43,7 +43,7 @@ final class QueueInfoReply {
     };
   }
 
-  static void jobs(ReplyMap map, QueueValue queue, long millis) {
+  static void jobs(Call call, ReplyMap map, QueueValue queue) {
     for (JobState state : JobState.values()) {
       map.put(state.label(), queue.count(state));
     }
@@ -51,7 +51,7 @@ final class QueueInfoReply {
     map.put("paused", queue.isPaused() ? 1 : 0);
     map.put("shutdown", queue.isShutDown() ? 1 : 0);
     QueueJob first = queue.firstReady();
-    map.put("next-age", first == null ? -1 : Math.max(0, millis - first.putAt()));
+    map.put("next-age", first == null ? -1 : QueueArguments.age(call, first));
   }
 
   /**

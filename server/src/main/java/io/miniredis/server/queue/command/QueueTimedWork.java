@@ -64,6 +64,11 @@ final class QueueTimedWork implements TimedWork {
     return n + Flows.step(call, queue, max); // at least all that this run has caused
   }
 
+  @Override
+  public void recordClockOffset(Call call) {
+    QueueOperations.OFFSET.applyIfUnrecorded(call, 1);
+  }
+
   private int run(Call call, QueueValue queue, int max) {
     long now = call.monotonicMillis().now();
     if (queue.isIdle(now) && !hasWaiters(call)) {

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * The facts of a job that has left its queue, without its payload. The history has them packed into
  * a record, with times that are relative to the record's expiry.
  *
- * @param putAt in milliseconds since the epoch
+ * @param putAt the tick of the put
  * @param finishedAt a tick
  * @param error of the last failure; empty if there was none, as {@code group} and {@code consumer}
  */

@@ -15,10 +15,14 @@ final class OperationWriter {
   private final Slice view = new Slice();
   private @Nullable QueueOperation operation;
   private @Nullable Effects effects;
+  private @Nullable Call call;
+  private int key;
   private int count;
 
   OperationWriter begin(Call call, int key, QueueOperation written) {
     call.propagation().requireAnnouncement();
+    this.call = call;
+    this.key = key;
     operation = written;
     count = 0;
     effects =
@@ -88,6 +92,9 @@ final class OperationWriter {
         effects.seal();
       }
       effects = null;
+      if (written != QueueOperations.OFFSET) { // in one unit with the first ticks after a step
+        QueueOperations.OFFSET.applyIfUnrecorded(Objects.requireNonNull(call), key);
+      }
     }
   }
 }

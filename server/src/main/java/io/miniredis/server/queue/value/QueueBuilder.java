@@ -91,7 +91,7 @@ final class QueueBuilder implements QueueVisitor {
    * @param deliveries the number of deliveries so far
    * @param delivery the number of the current lease, if any
    * @param due the end of the delay or lease; for other jobs, their sort key within their state
-   * @param putAt in milliseconds since the epoch
+   * @param putAt the tick of the put
    * @throws IllegalArgumentException if the id is taken by a job that is not leased, or already has
    *     a replacement
    */

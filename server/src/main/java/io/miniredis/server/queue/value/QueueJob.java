@@ -126,7 +126,7 @@ public class QueueJob extends QueueNode {
     return into.wrap(record, into.offset() + HEAD, into.length() - HEAD);
   }
 
-  /** The time when the job was put, in milliseconds since the epoch. */
+  /** The tick at which the job was put. */
   public final long putAt() {
     return (long) LONG_LE.get(record, PackedRecord.valueOffset(record));
   }

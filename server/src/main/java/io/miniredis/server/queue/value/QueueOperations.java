@@ -93,7 +93,7 @@ public final class QueueOperations {
      * Puts a job into the queue, logs the change, and returns the job.
      *
      * @param id null for the next free number
-     * @param putAt the wall-clock time
+     * @param putAt the tick that is shown as the time of the put
      * @param due the tick at which the job becomes ready; 0 for at once
      * @param at the tick of the put, which the log may omit if it equals {@code putAt}
      */
@@ -134,6 +134,12 @@ public final class QueueOperations {
   /** Sets the queue's clock, which timestamps the jobs that become ready or dead afterwards. */
   static final OfNumber CLOCK =
       register(new OfNumber("CLOCK at", UNNAMED, QueueJob.LATEST, QueueValue::clock));
+
+  /**
+   * Records the server's {@code ClockOffset} after a step of the wall clock. It concerns all
+   * queues, and changes none: any one of them carries it.
+   */
+  public static final ClockOperations.Offset OFFSET = register(new ClockOperations.Offset());
 
   /**
    * Sets the last generated id, so that a recreated queue does not repeat the ids of a deleted one.

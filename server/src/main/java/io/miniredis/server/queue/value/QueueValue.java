@@ -714,6 +714,11 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
         lastDelivery / QueueJob.DELIVERIES_PER_MILLI, rates == null ? 0 : rates.lastTick());
   }
 
+  @Override
+  public long lastChange() {
+    return Math.max(lastTick(), jobs.clock);
+  }
+
   /**
    * Collects the due jobs for {@link #pollDue}.
    *
@@ -785,7 +790,7 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
    * @param id null for the next free number
    * @param priority ignored unless this is a priority queue
    * @param due the tick at which the job becomes ready; 0 for at once
-   * @param millis the wall-clock time
+   * @param millis the tick that is shown as the time of the put
    */
   QueueJob put(@Nullable Slice id, Slice payload, long priority, long due, long now, long millis) {
     if (id != null && options().dedup() > 0) {

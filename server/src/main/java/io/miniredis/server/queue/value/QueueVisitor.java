@@ -53,7 +53,7 @@ public interface QueueVisitor {
   /**
    * Receives one of the queue's repeating jobs.
    *
-   * @param at the time of its next run, in milliseconds since the epoch
+   * @param at the time of its next run: a tick, or for cron milliseconds since the epoch
    * @param pending the id of the last job that it has put, or empty
    */
   void repeat(Slice name, Slice payload, RepeatSchedule schedule, long at, Slice pending);

@@ -37,7 +37,7 @@ final class ShiftedQueueBuilder implements QueueVisitor {
         delivery(job.delivery()),
         job.priority(),
         job.isTimed() ? tick(job.due()) : number(job.due(), QueueJobs.NUMBERS_PER_MILLI),
-        shift.apply(job.putAt()),
+        tick(job.putAt()),
         job.error());
   }
 
@@ -55,13 +55,13 @@ final class ShiftedQueueBuilder implements QueueVisitor {
 
   /**
    * Copies a repeating job. With an interval it keeps the time remaining until its next run; with a
-   * cron expression, the next run is recomputed from the new time.
+   * cron expression, the next run is recomputed if the wall clock is shifted too.
    */
   @Override
   public void repeat(Slice name, Slice payload, RepeatSchedule schedule, long at, Slice pending) {
     CronExpression cron = schedule.every() == 0 ? CronExpression.parse(schedule.cron()) : null;
-    builder.repeat(
-        name, payload, schedule, cron == null ? tick(at) : cron.next(shift.now()), pending);
+    long next = cron == null ? tick(at) : shift.millis() == 0 ? at : cron.next(shift.now());
+    builder.repeat(name, payload, schedule, next, pending);
   }
 
   private long tick(long tick) {

@@ -3,6 +3,7 @@ package io.miniredis.server.cluster.simulation;
 import static java.util.Objects.requireNonNull;
 
 import io.miniredis.server.cluster.spi.NodeAddress;
+import io.miniredis.server.engine.clock.ClockOffset;
 import io.miniredis.server.engine.clock.SimulatedScheduler;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -38,6 +39,7 @@ final class Faults {
     REFUSED_ENTRY,
     CLOCK_DRIFT,
     CLOCK_JUMP,
+    CLOCK_STEP,
     CORRUPTION
   }
 
@@ -46,10 +48,15 @@ final class Faults {
 
   static final int MAX_SKEW_MILLIS = 1000;
 
+  /** It is far beyond the queues' delays, but expires no key that lasts an hour. */
+  private static final int STEP_MILLIS = 600_000;
+
   private final Simulation simulation;
   private final List<Runnable> remedies = new ArrayList<>();
   private final List<SimulatedGroup> corrupted = new ArrayList<>();
+  private long stepMillis; // of all clocks, from the true time
   private boolean hasWrongClock;
+  private boolean isStepPending;
   private boolean hasEnded;
 
   Faults(Simulation simulation) {
@@ -150,6 +157,10 @@ final class Faults {
       case REFUSED_ENTRY -> inLog(node, SimulatedLog::refuseProposal);
       case CLOCK_DRIFT -> skewClock(node, 400);
       case CLOCK_JUMP -> skewClock(node, simulation.oneIn(3) ? 5000 : 7_200_000);
+      case CLOCK_STEP -> {
+        stepClocks();
+        yield () -> {};
+      }
       case CORRUPTION -> {
         corrupt(simulation.anyOf(simulation.followers(node.group)));
         yield () -> {};
@@ -179,6 +190,9 @@ final class Faults {
   }
 
   private Runnable crash(List<SimulatedNode> nodes) {
+    if (hasUnseenStep()) {
+      return () -> {};
+    }
     List<SimulatedNode> running = nodes.stream().filter(SimulatedNode::isRunning).toList();
     running.forEach(SimulatedNode::crash);
     suspect(nodes.getFirst().group);
@@ -191,7 +205,9 @@ final class Faults {
    */
   private Runnable wipe(SimulatedNode node) {
     Runnable restart = crash(List.of(node));
-    if (node.group.members().contains(node.address) && node.group.isBootstrapped()) {
+    if (node.group.members().contains(node.address)
+        && node.group.isBootstrapped()
+        && !node.isRunning()) {
       node.storage.wipe(node.group.members());
     }
     return restart;
@@ -276,7 +292,7 @@ final class Faults {
    * definition.
    */
   private Runnable skewClock(SimulatedNode node, long millis) {
-    if (hasWrongClock) {
+    if (hasWrongClock || hasUnseenStep()) {
       return () -> {};
     }
     hasWrongClock = true;
@@ -285,6 +301,37 @@ final class Faults {
       node.skewClock(0);
       hasWrongClock = false;
     };
+  }
+
+  /**
+   * Steps the clocks of all machines forward or back. A cluster is left out: shards that have
+   * recorded different steps change the numbers of the deliveries that move between them.
+   */
+  private void stepClocks() {
+    if (!simulation.shape.hasSlots()
+        && !hasWrongClock
+        && simulation.members().stream().allMatch(this::hasSeenSteps)) {
+      long next = stepMillis + (simulation.oneIn(2) ? STEP_MILLIS : -STEP_MILLIS);
+      long step = Math.abs(next) > STEP_MILLIS ? -2 * stepMillis : next - stepMillis;
+      stepMillis += step;
+      simulation.nodes.forEach(node -> node.stepClock(step));
+      simulation.count(step > 0 ? "clocks stepped forward" : "clocks stepped back");
+      isStepPending = true;
+    }
+  }
+
+  /** A step that a group has not logged before all its members stop counts as their downtime. */
+  private boolean hasUnseenStep() {
+    isStepPending &= !simulation.members().stream().allMatch(this::hasSeenSteps);
+    return isStepPending;
+  }
+
+  private boolean hasSeenSteps(SimulatedNode node) {
+    if (!node.isRunning()) {
+      return false;
+    }
+    ClockOffset offset = node.server().engine().monotonicMillis().offset();
+    return !offset.isHeld() && Math.abs(offset.recorded() - stepMillis) < STEP_MILLIS / 2;
   }
 
   private void corrupt(SimulatedNode follower) {

@@ -39,6 +39,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>Files do not change and no disk is wiped before the bootstrap. The first start needs all
  *       members, with the same users.
  *   <li>Only one clock is wrong at a time. The majority's time is right by definition.
+ *   <li>After a step of all clocks, no fault crashes a node until the group has logged that step.
+ *       The group could not tell it from its downtime.
  *   <li>Leases, delays and timeouts may be off by 5 ms, or by a second once a clock has been wrong.
  *       Clocks that differ by less count as agreeing.
  *   <li>Where timers change keys, only a state that has lasted is compared. Two members are not

@@ -83,6 +83,7 @@ final class SimulatedNode {
   private @Nullable Server server;
   private byte @Nullable [] snapshotFile;
   private long skewMillis;
+  private long stepMillis;
   private long suspendedNanos;
 
   SimulatedNode(Simulation simulation, SimulatedGroup group, NodeAddress address) {
@@ -112,7 +113,7 @@ final class SimulatedNode {
     }
     simulation.trace.add(address, "starts");
     SimulatedScheduler.Host host = simulation.scheduler.newHost();
-    host.adjustClock(skewMillis);
+    host.adjustClock(skewMillis + stepMillis);
     Config config = config();
     Environment environment =
         host.environment().withClock(new MemberClock(new MachineClock(host.clock())));
@@ -252,6 +253,15 @@ final class SimulatedNode {
       server.host.adjustClock(millis - skewMillis);
     }
     skewMillis = millis;
+  }
+
+  /** Steps the clock of the machine for good, as an administrator or NTP does. */
+  void stepClock(long millis) {
+    simulation.trace.add(address, "has its clock stepped by", millis);
+    if (server != null) {
+      server.host.adjustClock(millis);
+    }
+    stepMillis += millis;
   }
 
   /** Whether the node is running and considers itself the leader. */

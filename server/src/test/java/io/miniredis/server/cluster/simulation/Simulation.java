@@ -295,7 +295,10 @@ final class Simulation implements AutoCloseable {
 
   /** Whether a clock has been wrong, so that nodes may differ in what a time means. */
   boolean hadWrongClock() {
-    return counts.containsKey("fault: clock drift") || counts.containsKey("fault: clock jump");
+    return counts.containsKey("fault: clock drift")
+        || counts.containsKey("fault: clock jump")
+        || counts.containsKey("clocks stepped forward")
+        || counts.containsKey("clocks stepped back");
   }
 
   // ---- failures

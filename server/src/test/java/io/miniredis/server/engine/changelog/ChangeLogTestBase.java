@@ -50,7 +50,8 @@ public abstract class ChangeLogTestBase {
     assertThat(digest).matches("\\+[0-9a-f]{40}");
     LocalEngine again = new LocalEngine();
     replay(again, log.toByteArray()); // before the first command
-    again.clock.advance(Duration.ofMillis(local.clock.millis() - again.clock.millis()));
+    again.clock.advance(Duration.ofNanos(local.clock.nanos()));
+    again.clock.adjust(Duration.ofMillis(local.clock.millis() - again.clock.millis()));
     assertThat(again.client().send("DEBUG DIGEST")).as(commands().toString()).isEqualTo(digest);
     again.close();
   }

@@ -1,0 +1,58 @@
+package io.miniredis.server.queue.value;
+
+import static io.miniredis.server.engine.spec.KeyspaceEvent.UNNAMED;
+
+import io.miniredis.server.engine.Call;
+import io.miniredis.server.engine.clock.ClockOffset;
+import io.miniredis.server.engine.spec.FeatureVersion;
+
+/**
+ * The operations of {@link FeatureVersion#CLOCK_STEPS}, which {@link QueueOperations} registers.
+ */
+public final class ClockOperations {
+  private ClockOperations() {}
+
+  abstract static class OfVersion extends QueueOperation {
+    OfVersion(String usage) {
+      super(usage, UNNAMED);
+    }
+
+    @Override
+    public final int featureVersion() {
+      return FeatureVersion.CLOCK_STEPS;
+    }
+  }
+
+  /** See {@link QueueOperations#OFFSET}. */
+  public static final class Offset extends OfVersion {
+    Offset() {
+      super("OFFSET at millis");
+    }
+
+    /** Logs the server's offset, unless the log has it already or cannot take it. */
+    public void applyIfUnrecorded(Call call, int key) {
+      ClockOffset offset = call.monotonicMillis().offset();
+      if (offset.isUnrecorded()
+          && call.propagation().isPropagated()
+          && call.hasFeatures(featureVersion())) {
+        apply(call, key, now(call), offset.measure());
+      }
+    }
+
+    private void apply(Call call, int key, long at, long millis) {
+      call.monotonicMillis().offset().recorded(millis);
+      begin(call, key).number(at).number(millis).end();
+    }
+
+    @Override
+    void replay(OperationReader in) {
+      long at = in.time();
+      long millis = in.number(-ClockOffset.MAX_MILLIS, ClockOffset.MAX_MILLIS);
+      if (!in.call().isReplayed()) {
+        throw in.error("it is only valid in a log, since it concerns all queues");
+      }
+      in.continueFrom(at);
+      apply(in.call(), 1, at, millis);
+    }
+  }
+}
