@@ -106,7 +106,7 @@ class RandomQueueCommandsTest extends ChangeLogTestBase {
               "Q.PURGE q STATE "
                   + oneOf("READY", "DELAYED", "LEASED", "DEAD")
                   + perhaps("GROUP a"));
-      case 6 -> send("Q.ALTER q" + groupRules());
+      case 6 -> send("Q.ALTER q" + groupRules() + " GROUPWINDOW " + oneOf("20", "40", "80"));
       case 7 -> send(oneOf("Q.PAUSE", "Q.RESUME") + " q GROUP a");
       case 8 -> send("Q.PAUSE q FOR 15 GROUP " + oneOf("a", "b"));
       case 1 -> {

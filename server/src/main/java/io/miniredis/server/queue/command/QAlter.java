@@ -4,9 +4,12 @@ import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.Command;
 import io.miniredis.server.engine.spec.CommandFlag;
 import io.miniredis.server.engine.spec.CommandSpec;
+import io.miniredis.server.engine.spec.FeatureVersion;
 import io.miniredis.server.engine.spec.KeySpec;
 import io.miniredis.server.queue.value.CommandOperations;
 import io.miniredis.server.queue.value.QueueEvents;
+import io.miniredis.server.queue.value.QueueOperations;
+import io.miniredis.server.queue.value.QueueOption;
 import io.miniredis.server.queue.value.QueueOptions;
 import io.miniredis.server.queue.value.QueueValue;
 
@@ -32,7 +35,13 @@ final class QAlter implements Command {
   public void execute(Call call) {
     QueueValue queue = QueueArguments.existing(call);
     QueueOptions wanted = QueueArguments.options(call, call.argc(), queue.options());
+    long formerWindow = queue.options().value(QueueOption.GROUPWINDOW);
     CommandOperations.alter(call, queue, QueueArguments.permitted(call, queue.options(), wanted));
+    if (wanted.value(QueueOption.GROUPWINDOW) > formerWindow
+        && queue.countsGroupDeliveries()
+        && call.hasFeatures(FeatureVersion.CLOCK_STEPS)) {
+      QueueOperations.WIDEN.apply(call, queue, call.monotonicMillis().now());
+    }
     call.block().changedAllParts(1, QueueValue.TYPE); // their groups may have room
     call.reply().simple("OK");
     call.changed(1, QueueEvents.ALTER);

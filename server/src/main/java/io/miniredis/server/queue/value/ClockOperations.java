@@ -55,4 +55,21 @@ public final class ClockOperations {
       apply(in.call(), 1, at, millis);
     }
   }
+
+  /** See {@link QueueOperations#WIDEN}. */
+  public static final class Widen extends OfVersion {
+    Widen() {
+      super("WIDEN at");
+    }
+
+    public void apply(Call call, QueueValue queue, long at) {
+      queue.widenGroupWindows(at);
+      begin(call, 1).number(at).end();
+    }
+
+    @Override
+    void replay(OperationReader in) {
+      apply(in.call(), in.queue(), in.time());
+    }
+  }
 }

@@ -413,6 +413,9 @@ public final class QueueOperations {
   public static final OfNumber LAPSE =
       register(new OfNumber("LAPSE at", UNNAMED, QueueJob.LATEST, QueueValue::slideRate));
 
+  /** The deliveries that count for GROUPRATE at a time stay for the new, longer GROUPWINDOW. */
+  public static final ClockOperations.Widen WIDEN = register(new ClockOperations.Widen());
+
   /** The queue is paused until a time or indefinitely, unless it is paused for longer. */
   public static final OfNumber PAUSE =
       register(

@@ -322,6 +322,17 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
     }
   }
 
+  /** Whether any delivery is remembered for GROUPRATE. */
+  public boolean countsGroupDeliveries() {
+    return rates != null && rates.hasGroups();
+  }
+
+  void widenGroupWindows(long now) {
+    if (rates != null) {
+      rates.widenGroups(options, now);
+    }
+  }
+
   /** The tick from which GROUPRATE allows the delivery of a job; 0 if it does now. */
   public long groupFreeAt(QueueJob job, long now) {
     Slice group = rates == null ? null : job.group(new Slice());

@@ -6,6 +6,7 @@ import io.miniredis.server.value.table.TableSnapshotIterator;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayDeque;
+import java.util.Objects;
 
 /**
  * The recent deliveries of a queue and of its groups, for RATE and GROUPRATE. Each limit is a
@@ -126,6 +127,26 @@ final class RateLimits {
     }
     ages.putLong(until - tick);
     groups.remember(group, new Slice().wrap(ages.array(), 0, ages.position()), until);
+  }
+
+  boolean hasGroups() {
+    return !groups.isEmpty();
+  }
+
+  /** Keeps the deliveries of each group until its last one has left the current GROUPWINDOW. */
+  void widenGroups(QueueOptions options, long now) {
+    long window = options.value(QueueOption.GROUPWINDOW);
+    for (Slice group : groups.idsOf(entry -> entry.due > now && RecentIds.valueLength(entry) > 0)) {
+      QueueNode old = Objects.requireNonNull(groups.entry(group, now));
+      int length = RecentIds.valueLength(old);
+      ByteBuffer ages = ByteBuffer.allocate(length).order(ByteOrder.LITTLE_ENDIAN);
+      ages.put(0, old.record, old.record.length - length, length);
+      long later = Math.max(0, window - Math.max(0, ages.getLong(length - Long.BYTES)));
+      for (int at = 0; at < length; at += Long.BYTES) {
+        ages.putLong(at, ages.getLong(at) + later);
+      }
+      groups.remember(group, Slice.of(ages.array()), old.due + later);
+    }
   }
 
   /** The tick of the queue's last counted delivery, or 0. */

@@ -295,6 +295,38 @@ class QueueGroupTest extends QueueTestBase {
     assertThat(worker.read()).matches("\\[\\[q 3 a3 :1 :\\d+ :30000 \\[] :0 anna]]");
   }
 
+  @ParameterizedTest(name = "from {0} to {1} ms")
+  @CsvSource({"1000, 20000", "20000, 1000"})
+  void aNewWindowAppliesToEarlierDeliveries(long former, long window) {
+    send("Q.CREATE q GROUPLEASED 0 GROUPRATE 2 GROUPWINDOW " + former);
+    put("anna", "a1", "a2", "a3", "a4");
+    assertThat(get(1)).isEqualTo("a1");
+    pass(100);
+    assertThat(get(1)).isEqualTo("a2");
+
+    send("Q.ALTER q GROUPWINDOW " + window);
+    reload();
+
+    pass(window - 101);
+    assertThat(send("Q.GET q NOWAIT")).isEqualTo("nil");
+    pass(1);
+    assertThat(get(9)).isEqualTo("a3");
+    pass(100);
+    assertThat(get(9)).isEqualTo("a4");
+  }
+
+  @Test
+  void aLongerWindowDoesNotBringBackDeliveriesThatHaveLeftTheOldOne() {
+    send("Q.CREATE q GROUPLEASED 0 GROUPRATE 1 GROUPWINDOW 1000");
+    put("anna", "a1", "a2");
+    get(1);
+    pass(1000);
+
+    send("Q.ALTER q GROUPWINDOW 20000");
+
+    assertThat(get(9)).isEqualTo("a2");
+  }
+
   @Test
   void aPauseOfAGroupOutlivesItsJobsAndIsNeverShortened() {
     send("Q.CREATE q");
