@@ -51,6 +51,7 @@ final class QCancel implements Command {
    * caller must publish the keyspace notification.
    */
   static void cancel(Call call, QueueValue queue, QueueJob job) {
+    LateWorkers.revoke(call, queue, job);
     History.finish(call, 1, queue, job, JobOutcome.CANCELLED);
     QueueOperations.CANCEL.apply(call, 1, queue, job);
     ResultWaiters.wake(call, job);

@@ -46,6 +46,9 @@ final class QExtend implements Command {
     if (job == null || latest <= now || !queue.hasRoomToLease(job)) {
       throw QueueArguments.notLeased(call.arg(2).toString());
     }
+    if (!fenced) {
+      LateWorkers.checkId(call, queue, job);
+    }
     long start = call.monotonicMillis().endOfAdvance(call.monotonicMillis().after(0));
     QueueOperations.EXTEND.apply(call, 1, queue, job, Math.min(start + millis, latest));
     call.reply().integer(Math.min(millis, latest - now));

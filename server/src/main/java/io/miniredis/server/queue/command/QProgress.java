@@ -55,6 +55,9 @@ final class QProgress implements Command {
     if (job == null || job.state() != JobState.LEASED) {
       throw QueueArguments.notLeased(call.arg(2).toString());
     }
+    if (delivery == 0) {
+      LateWorkers.checkId(call, queue, job);
+    }
     Slice text = message == 0 ? new Slice() : History.affordable(call, call.arg(message));
     QueueOperations.PROGRESS.apply(call, queue, job, percent, text);
     ResultWaiters.wake(call, job);

@@ -60,6 +60,9 @@ final class QPurge implements Command {
       return;
     }
     QueueValue queue = call.find(1, QueueValue.TYPE);
+    if (queue != null && state == JobState.LEASED) {
+      LateWorkers.revokeAll(call, queue, group);
+    }
     long n = queue == null ? 0 : CommandOperations.purge(call, queue, state, group);
     call.reply().integer(n);
     if (queue != null && n > 0) {
@@ -71,6 +74,9 @@ final class QPurge implements Command {
   private static void erase(Call call, Slice group) {
     call.requireFeatures(FeatureVersion.JOB_GROUP_LIMITS, "ERASE");
     QueueValue queue = call.find(1, QueueValue.TYPE);
+    if (queue != null) {
+      LateWorkers.revokeAll(call, queue, group);
+    }
     call.reply().integer(queue == null ? 0 : QueueOperations.ERASE.apply(call, queue, group));
     if (queue != null) {
       Flows.settleAfterPurge(call, queue);

@@ -5,6 +5,7 @@ import static io.miniredis.server.engine.spec.KeyspaceEvent.UNNAMED;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.clock.ClockOffset;
 import io.miniredis.server.engine.spec.FeatureVersion;
+import io.miniredis.server.queue.value.OperationReader.Jobs;
 
 /**
  * The operations of {@link FeatureVersion#CLOCK_STEPS}, which {@link QueueOperations} registers.
@@ -53,6 +54,24 @@ public final class ClockOperations {
       }
       in.continueFrom(at);
       apply(in.call(), 1, at, millis);
+    }
+  }
+
+  /** See {@link QueueOperations#REVOKE}. */
+  public static final class Revoke extends OfVersion {
+    Revoke() {
+      super("REVOKE id");
+    }
+
+    public void apply(Call call, QueueValue queue, QueueJob job) {
+      check(job, Jobs.LEASED);
+      queue.revoke(job);
+      begin(call, 1).id(job).end();
+    }
+
+    @Override
+    void replay(OperationReader in) {
+      apply(in.call(), in.queue(), in.job(Jobs.LEASED));
     }
   }
 

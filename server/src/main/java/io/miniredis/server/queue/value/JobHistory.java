@@ -10,8 +10,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The history of a queue: finished jobs, their results, recent ids for deduplication, and the
- * idempotency tokens of recent puts. The oldest entries are evicted first. Evicting a result also
+ * The history of a queue: finished jobs, their results, recent ids for deduplication, the
+ * idempotency tokens of recent puts, and the {@link RevokedLeases}, which are never evicted. The oldest entries are evicted first. Evicting a result also
  * evicts its finished job, which would otherwise appear to have had no result.
  */
 public final class JobHistory {
@@ -38,12 +38,14 @@ public final class JobHistory {
   private @Nullable RecentIds results;
   private @Nullable RecentIds finished;
   private @Nullable RecentIds tokens;
+  private @Nullable RevokedLeases revoked; // null while there are none
   private long memoryCheck; // the tick of the next one
 
   JobHistory() {}
 
   long bytes() {
-    return bytes(ids) + bytes(results) + bytes(finished) + bytes(tokens);
+    long tables = bytes(ids) + bytes(results) + bytes(finished) + bytes(tokens);
+    return tables + (revoked == null ? 0 : revoked.bytes());
   }
 
   private static long bytes(@Nullable RecentIds table) {
@@ -51,11 +53,11 @@ public final class JobHistory {
   }
 
   /**
-   * Whether the history has deduplication ids, results or tokens, on which clients rely. Finished
+   * Whether the history has deduplication ids, results, tokens or revoked leases, on which clients rely. Finished
    * jobs are only informational.
    */
   boolean isNeeded() {
-    return size(ids) + size(results) + size(tokens) > 0;
+    return size(ids) + size(results) + size(tokens) > 0 || revoked != null;
   }
 
   private static int size(@Nullable RecentIds table) {
@@ -75,6 +77,19 @@ public final class JobHistory {
 
   boolean knows(Slice id, long now) {
     return ids != null && ids.knows(id, now);
+  }
+
+  /** Remembers a revoked lease until its end, by the {@linkplain RevokedLeases#hash hash} of its id. */
+  void revoke(long hash, long until) {
+    if (revoked == null) {
+      revoked = new RevokedLeases();
+    }
+    revoked.add(hash, until);
+  }
+
+  /** The revoked leases; null if there are none. */
+  @Nullable RevokedLeases revoked() {
+    return revoked;
   }
 
   /** Stores a result. Expiry times must be added in ascending order. */
@@ -349,12 +364,14 @@ public final class JobHistory {
   /** The time of the next expiry or check of the memory; Long.MAX_VALUE if there is none. */
   long nextDue() {
     long next = Math.min(next(ids), Math.min(next(results), next(tokens)));
+    next = revoked == null ? next : Math.min(next, revoked.next());
     return Math.min(next, Math.min(nextMemoryCheck(), next(finished)));
   }
 
-  /** The number of ids, results, tokens and finished jobs. */
+  /** The number of ids, results, tokens, finished jobs and revoked leases. */
   public int size() {
-    return size(ids) + size(results) + size(tokens) + size(finished);
+    int tables = size(ids) + size(results) + size(tokens) + size(finished);
+    return tables + (revoked == null ? 0 : revoked.size());
   }
 
   /** Whether {@link #expire} would remove anything. */
@@ -362,7 +379,8 @@ public final class JobHistory {
     return hasExpired(ids, now)
         || hasExpired(results, now)
         || hasExpired(tokens, now)
-        || hasExpired(finished, now);
+        || hasExpired(finished, now)
+        || (revoked != null && revoked.hasExpired(now));
   }
 
   /**
@@ -371,6 +389,7 @@ public final class JobHistory {
    */
   public long sweepTime(long now, int max) {
     long time = Math.min(sweepTime(ids, now, max), sweepTime(results, now, max));
+    time = revoked == null ? time : Math.min(time, revoked.sweepTime(now, max));
     return Math.min(time, Math.min(sweepTime(tokens, now, max), sweepTime(finished, now, max)));
   }
 
@@ -389,10 +408,17 @@ public final class JobHistory {
   /** Removes the expired entries. */
   void expire(long now) {
     forEachOf(table -> table.expire(now, Integer.MAX_VALUE), ids, results, tokens, finished);
+    if (revoked != null) {
+      revoked.expire(now);
+      revoked = revoked.size() == 0 ? null : revoked;
+    }
   }
 
   void show(QueueVisitor image) {
     visit(image, RecentIds::forEach);
+    if (revoked != null) {
+      revoked.show(image);
+    }
   }
 
   /**
@@ -402,6 +428,9 @@ public final class JobHistory {
   List<TableSnapshotIterator> walk(QueueVisitor image) {
     List<TableSnapshotIterator> tables = new ArrayList<>();
     visit(image, (table, visitor) -> tables.add(table.walk(visitor)));
+    if (revoked != null) {
+      tables.add(revoked.walk(image));
+    }
     return tables;
   }
 
@@ -437,6 +466,9 @@ public final class JobHistory {
 
   void moved() {
     forEachOf(RecentIds::moved, ids, results, finished, tokens);
+    if (revoked != null) {
+      revoked.moved();
+    }
   }
 
   /**

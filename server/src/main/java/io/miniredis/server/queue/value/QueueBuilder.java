@@ -183,6 +183,12 @@ final class QueueBuilder implements QueueVisitor {
         }
         queue.continueIdsAfter(value.asLong());
       }
+      case REVOKED_LEASE -> {
+        if (!key.isLong()) {
+          throw new IllegalArgumentException("a revoked lease is invalid");
+        }
+        queue.history.revoke(key.asLong(), time);
+      }
       case SKIPPED -> queue.repeats().restoreSkipped(key, value);
       case ORPHANS -> queue.flows().restoreOrphans(value);
       case PAUSE_END -> queue.restorePauseEnd(time);

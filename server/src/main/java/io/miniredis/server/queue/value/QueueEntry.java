@@ -61,5 +61,11 @@ public enum QueueEntry {
   ID_GROUP,
 
   /** The job group of the preceding {@link #RESULT}, by its id. It has no time. */
-  RESULT_GROUP
+  RESULT_GROUP,
+
+  /**
+   * One of the {@link RevokedLeases}. The key is the hash of the job's id, and the time is the end
+   * of the lease. The value is empty.
+   */
+  REVOKED_LEASE
 }

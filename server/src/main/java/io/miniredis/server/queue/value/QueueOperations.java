@@ -656,6 +656,9 @@ public final class QueueOperations {
   /** A job becomes one of the {@link GuardedJobs}. */
   public static final GroupOperations.Guard GUARD = register(new GroupOperations.Guard());
 
+  /** A job's lease becomes one of the {@link RevokedLeases}, just before the job is removed. */
+  public static final ClockOperations.Revoke REVOKE = register(new ClockOperations.Revoke());
+
   // ---- steps
 
   /** A job stores the value of a step. */
@@ -800,7 +803,7 @@ public final class QueueOperations {
               (queue, n) -> queue.history().keepResults(n)));
 
   /**
-   * Removes the deduplication ids, results, idempotency tokens and finished jobs that have expired
+   * Removes the deduplication ids, results, idempotency tokens, finished jobs and revoked leases that have expired
    * by the given time.
    */
   public static final OfNumber SWEEP =

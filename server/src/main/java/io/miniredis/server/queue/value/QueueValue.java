@@ -15,6 +15,7 @@ import io.miniredis.server.value.module.ModuleValue;
 import io.miniredis.server.value.table.Recycler;
 import io.miniredis.server.value.table.SnapshotIterator;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
@@ -1010,9 +1011,46 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
     return job.origin() == null ? job.limits() : JobLimits.NONE;
   }
 
-  /** Notes the client that has just got a job, in case it is one of the {@link GuardedJobs}. */
+  /** Notes the client that has just got a job, in case it is one of the {@link GuardedJobs}, or has the id of one of the {@link RevokedLeases}. */
   public void fetchedBy(QueueJob job, long client) {
     jobs.guarded.fetched(job, client);
+    RevokedLeases revoked = history.revoked();
+    if (revoked != null) {
+      revoked.fetched(job.id(idView), client);
+      idView.clear();
+    }
+  }
+
+  /** Remembers the lease of a job that is about to be removed, until it would have ended. */
+  void revoke(QueueJob job) {
+    history.revoke(RevokedLeases.hash(job.id(new Slice())), job.due);
+  }
+
+  /** Whether any lease is remembered since its job was canceled or purged. */
+  public boolean hasRevokedLeases() {
+    return history.revoked() != null;
+  }
+
+  /** Whether a client that names no delivery might mean a removed job that had this id. */
+  public boolean isRevokedFor(Slice id, long client, long now) {
+    RevokedLeases revoked = history.revoked();
+    return revoked != null && revoked.excludes(id, client, now);
+  }
+
+  /**
+   * Returns the leased jobs in a new list.
+   *
+   * @param group null for all groups
+   */
+  public List<QueueJob> leased(@Nullable Slice group) {
+    List<QueueJob> leased = new ArrayList<>();
+    JobGroup wanted = group == null ? null : group(group);
+    if (group == null) {
+      forEach(JobState.LEASED, 0, Long.MAX_VALUE, leased::add);
+    } else if (wanted != null) {
+      wanted.forEach(new JobPager(JobState.LEASED, 0, Long.MAX_VALUE, leased::add));
+    }
+    return leased;
   }
 
   /** Whether a client that names no delivery might mean an earlier payload of this leased job. */
@@ -1412,6 +1450,9 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
 
   @Override
   public int featureVersion() {
+    if (hasRevokedLeases()) {
+      return FeatureVersion.CLOCK_STEPS;
+    }
     boolean hasLimits = options.groupSize() > 0 || history.hasGroups() || !jobs.guarded.isEmpty();
     return Math.max(
         hasLimits ? FeatureVersion.JOB_GROUP_LIMITS : FeatureVersion.FIRST,

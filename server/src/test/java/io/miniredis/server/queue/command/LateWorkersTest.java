@@ -3,14 +3,17 @@ package io.miniredis.server.queue.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.testkit.TestClient;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Q.DONE and Q.FAIL without DELIVERY, from a worker that has lost its lease. */
+/** Q.DONE and Q.FAIL without DELIVERY, from a worker that has lost its lease or its job. */
 class LateWorkersTest extends QueueTestBase {
   private static final String REFUSED = "-NOTLEASED the job has a new payload";
+
+  private static final String REVOKED = "-NOTLEASED a leased job with this id was canceled";
 
   private TestClient next;
 
@@ -69,9 +72,68 @@ class LateWorkersTest extends QueueTestBase {
     assertThat(send("Q.DONE q x")).isEqualTo(":1");
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "Q.CANCEL q x; Q.PUT q v2 ID x",
+        "Q.PURGE q STATE LEASED; Q.PUT q v2 ID x",
+        "Q.CANCEL q x; reload; Q.ALTER q ORDER LIFO; Q.PUT q v2 ID x",
+        "Q.CANCEL q x; Q.PUT q v2 ID x; Q.GET q; Q.FAIL q x",
+        "Q.CANCEL q x; Q.PUT q v0 ID x; Q.GET q; Q.DONE q x; Q.PUT q v2 ID x",
+        "Q.CANCEL q x; Q.PUT q v0 ID x; Q.GET q LEASE 1; Q.CANCEL q x; Q.PUT q v2 ID x"
+      })
+  void itCannotActOnALaterJobWithTheIdOfARemovedOne(String steps) {
+    happen(steps);
+    assertThat(next.send("Q.GET", "q", "NOWAIT")).startsWith("[[q x v2 ");
+    pass(99);
+
+    for (String late : List.of("Q.DONE q x", "Q.FAIL q x", "Q.EXTEND q x 9", "Q.PROGRESS q x 5")) {
+      assertThat(send(late)).as(late).startsWith(REVOKED);
+    }
+    assertThat(next.send("Q.EXTEND", "q", "x", "9")).isEqualTo(":9");
+    assertThat(next.send("Q.DONE", "q", "x")).isEqualTo(":1");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"STATE LEASED GROUP g", "GROUP g ERASE"})
+  void aPurgeOfAGroupGuardsOnlyItsIdsAndKeepsNoneOfThem(String options) {
+    send("Q.PUT q v1 ID anna GROUP g");
+    send("Q.GET q");
+    happen("Q.PURGE q " + options);
+    String saved = "return string.find(redis.call('DUMP', 'q'), 'anna', 1, true)";
+    assertThat(client.send("EVAL", saved, "1", "q")).isEqualTo("nil");
+    happen("Q.PUT q v2 ID anna; Q.GET q");
+
+    assertThat(send("Q.DONE q anna")).startsWith(REVOKED);
+    assertThat(next.send("Q.DONE", "q", "x")).isEqualTo(":1");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "Q.CANCEL q x; Q.PUT q v2 ID x; Q.GET q LEASE 900; expire",
+        "Q.FAIL q x; Q.CANCEL q x; Q.PUT q v2 ID x; Q.GET q",
+        "Q.PUT q other ID y; Q.GET q; Q.CANCEL q y",
+        "Q.PURGE q"
+      })
+  void otherwiseAPoolOfConnectionsNeedsNoDelivery(String steps) {
+    happen(steps);
+    assertThat(server.client().send("Q.DONE", "q", "x")).isEqualTo(":1");
+  }
+
   @Test
-  void theNumberOfTheDeliveryWorksFromEveryConnection() {
-    happen("expire; Q.PUT q v2 ID x REPLACE");
+  void aRevokedLeaseKeepsAnIdleQueueAndIsThenForgotten() {
+    happen("Q.EXTEND q x 5000; Q.CANCEL q x; Q.ALTER q IDLE 1000 RESULTS 0");
+    pass(4000);
+    assertThat(send("EXISTS q")).isEqualTo(":1");
+    pass(4000);
+    assertThat(send("EXISTS q")).isEqualTo(":0");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"expire; Q.PUT q v2 ID x REPLACE", "Q.CANCEL q x; Q.PUT q v2 ID x"})
+  void theNumberOfTheDeliveryWorksFromEveryConnection(String steps) {
+    happen(steps);
     String delivery = next.send("Q.GET", "q").replaceAll(".* :(\\d+)]]$", "$1");
     assertThat(send("Q.DONE q x DELIVERY " + delivery)).isEqualTo(":1");
   }
