@@ -38,8 +38,8 @@ import org.slf4j.LoggerFactory;
  * go back, so it starts from its last value in the log, and a member that has restarted copies it
  * from the others. Only if none of them has kept counting does the leader read the downtime from
  * the group's time: its ticks then follow that time, minus the {@link ClockOffset} in the log,
- * until it is <em>settled</em>, which means that its bounds have once been within the maximum
- * skew. The offset is held until then. Later steps of the time change only the offset.
+ * until it is <em>settled</em>, which means that its bounds have once been within the maximum skew.
+ * The offset is held until then. Later steps of the time change only the offset.
  *
  * <p>Rounds run on the control loop. Any thread may write or copy the time.
  */
@@ -108,6 +108,7 @@ public final class GroupClock {
     this.clock = isShared ? new MemberClock(clock) : (MemberClock) clock;
     if (!isShared) {
       ticks.offset().hold();
+      ticks.offset().keepToRecordWhile(() -> member.serving() == null);
       ticks.restartAt(0); // a member does not trust its wall clock
       member.set(Flag.LACKS_TIME, true);
     }

@@ -2,6 +2,7 @@ package io.miniredis.server.engine.clock;
 
 import java.util.LinkedHashSet;
 import java.util.SequencedSet;
+import java.util.function.BooleanSupplier;
 
 /**
  * How far the wall clock is ahead of the ticks of {@link MonotonicMillis}. It is 0 until the wall
@@ -31,15 +32,28 @@ public final class ClockOffset {
   private volatile long recorded;
   private volatile boolean hasChanged; // since it was recorded
   private volatile boolean isHeld;
+  private volatile BooleanSupplier keepsToRecord = () -> false;
 
   ClockOffset(Clock clock, MonotonicMillis ticks) {
     this.clock = clock;
     this.ticks = ticks;
   }
 
+  /**
+   * Keeps to the recorded offset while a condition holds. The followers of a group do, so that they
+   * show the same times as their leader.
+   */
+  public void keepToRecordWhile(BooleanSupplier condition) {
+    keepsToRecord = condition;
+  }
+
+  private boolean measures() {
+    return !isHeld && !keepsToRecord.getAsBoolean();
+  }
+
   /** Compares the two clocks, and returns the offset. */
   public long measure() {
-    if (!isHeld) {
+    if (measures()) {
       long before = ticks.now();
       long wall = clock.millis();
       if (wall - before < millis - TOLERANCE_MILLIS
@@ -51,7 +65,7 @@ public final class ClockOffset {
   }
 
   private synchronized void follow() {
-    for (int i = 0; i < READINGS && !isHeld; i++) {
+    for (int i = 0; i < READINGS && measures(); i++) {
       long before = ticks.now();
       long found = clock.millis() - before;
       if (ticks.now() - before <= 1) { // otherwise the thread was paused between the readings
@@ -96,7 +110,7 @@ public final class ClockOffset {
   /** Notes the offset that the change log or a loaded snapshot has. */
   public synchronized void recorded(long offset) {
     recorded = offset;
-    if (isHeld) {
+    if (!measures()) {
       millis = offset;
     }
     hasChanged &= offset != millis;

@@ -86,6 +86,23 @@ class GroupClockStepTest {
         });
   }
 
+  @ParameterizedTest
+  @ValueSource(longs = {STEP, -STEP})
+  void allMembersShowTheSameTimeOfAPut(long step) {
+    Scenario.play(simulation -> {
+      startTimers(simulation);
+      step(simulation, simulation.members(), step);
+
+      String job = simulation.leader().call("Q.JOB q 1");
+      long put = Long.parseLong(job.replaceAll(".* put :(\\d+).*", "$1"));
+      long now = simulation.leader().server().engine().clock().millis();
+      assertThat(put).isCloseTo(now - 5000, within(200L));
+      for (SimulatedNode member : simulation.members()) {
+        assertThat(member.call("Q.JOB q 1")).contains(" put :" + put + " ");
+      }
+    });
+  }
+
   @ParameterizedTest(name = "by {0} ms, snapshots after {1} bytes")
   @CsvSource({"7200000, 1gb", "-7200000, 1gb", "7200000, 1", "-7200000, 1"})
   void afterARestartOfAllMembersOnlyTheDowntimeHasPassed(long step, String logSize) {
