@@ -146,7 +146,8 @@ public final class SyncSnapshots {
    * @return false if the data stays, as the load is no longer wanted
    * @throws DataException if the snapshot is damaged, too new, or too large for the heap
    */
-  public boolean load(SyncFile file, long takenNanos, CompletableFuture<?> abort, Replacement replacement)
+  public boolean load(
+      SyncFile file, long takenNanos, CompletableFuture<?> abort, Replacement replacement)
       throws IOException {
     var unused = abort.thenRun(file::discard);
     try {
@@ -219,8 +220,8 @@ public final class SyncSnapshots {
     }
   }
 
-  private RdbLoader.Outcome replace(SyncFile file, long takenNanos, SyncFile old, Replacement replacement)
-      throws IOException {
+  private RdbLoader.Outcome replace(
+      SyncFile file, long takenNanos, SyncFile old, Replacement replacement) throws IOException {
     try {
       LOG.info("MASTER <-> REPLICA sync: Flushing old data");
       replacement.discard();

@@ -400,7 +400,8 @@ public final class MasterLink {
     }
   }
 
-  private boolean load(Attempt current, SyncFile file, MasterConnection.Start start, long takenNanos)
+  private boolean load(
+      Attempt current, SyncFile file, MasterConnection.Start start, long takenNanos)
       throws IOException {
     long begin = engine.ticker().nanos();
     try {

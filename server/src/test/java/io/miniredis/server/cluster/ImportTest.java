@@ -73,7 +73,11 @@ class ImportTest {
   void theQueuesOfAServerWhoseClockWasSteppedKeepTheirTimers(long step) throws IOException {
     ManualClock clock = new ManualClock(first.clock().millis() - step);
     try (MiniRedis single =
-        MiniRedis.builder().clock(clock).config("dir", directory.toString()).config("appendonly", "no").start()) {
+        MiniRedis.builder()
+            .clock(clock)
+            .config("dir", directory.toString())
+            .config("appendonly", "no")
+            .start()) {
       single.execute("Q.PUT", "q", "x");
       single.execute("Q.PAUSE", "q", "FOR", "3600000");
       clock.adjust(Duration.ofMillis(step));
@@ -84,10 +88,13 @@ class ImportTest {
     log.runUntil(leader.member, () -> leader.member.serving() != null);
 
     Engine engine = first.engine();
-    engine.shards().exclusively(() -> {
-      QueueValue queue = (QueueValue) requireNonNull(engine.newKeyReader().open(Slice.of("q")).peek(1));
-      assertThat(queue.pauseEnd() - engine.monotonicMillis().now()).isEqualTo(3_600_000);
-    });
+    engine
+        .shards()
+        .exclusively(() -> {
+          QueueValue queue =
+              (QueueValue) requireNonNull(engine.newKeyReader().open(Slice.of("q")).peek(1));
+          assertThat(queue.pauseEnd() - engine.monotonicMillis().now()).isEqualTo(3_600_000);
+        });
   }
 
   @Test

@@ -343,7 +343,7 @@ class SlotImporterTest {
       target
           .loop()
           .await(() -> target.member.commit(() -> target.parts.group.keyspace.execute(batch)));
-      copied += new String(batch, ISO_8859_1).lines().filter("RESTORE"::equals).count();
+      copied += new String(batch, ISO_8859_1).lines().filter("RESTORE-ASKING"::equals).count();
       assertThat(in.number()).as("bytes that follow").isZero();
       Footprint.read(in);
       last = in.flag();

@@ -42,6 +42,7 @@ class QueueDigestTest extends ChangeLogTestBase {
           a group's pause  | Q.PAUSE q GROUP g FOR ?                                 | 5 | 6
           a group's wait   | Q.APPLY q THROTTLE g ?                                  | 4102444800000 | 4102444800001
           a lease          | Q.GET q LEASE ?                                         | 5 | 6
+          a revoked lease  | Q.GET q LEASE ?; Q.CANCEL q a                           | 5 | 6
           a consumer       | Q.GET q CONSUMER ?                                      | x | y
           a successor      | Q.GET q; Q.PUT q ? ID a REPLACE                         | x | y
           progress         | Q.GET q; Q.PROGRESS q a ?                               | 5 | 6

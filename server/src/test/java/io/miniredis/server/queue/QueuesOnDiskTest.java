@@ -128,6 +128,10 @@ class QueuesOnDiskTest {
     send(client, "Q.REPEAT q r EVERY 100 again");
     for (int i = 0; i < STEPS; i++) {
       step(server, client, random);
+      if (i % 70 == 0) {
+        clock.adjust(Duration.ofHours(i % 140 == 0 ? 3 : -2));
+        EngineAccess.of(server).serverCron().tick();
+      }
     }
     String digest = send(client, "DEBUG DIGEST");
     String info = send(client, "Q.INFO q") + send(client, "Q.REPEATS q") + send(client, "Q.INFO p");
@@ -181,7 +185,7 @@ class QueuesOnDiskTest {
     String queue = random.nextBoolean() ? "q" : "p";
     int id = 1 + random.nextInt(60);
     String command =
-        switch (random.nextInt(17)) {
+        switch (random.nextInt(16)) {
           case 0 -> "Q.PUT " + queue + " x" + random.nextInt(999);
           case 1 -> "Q.PUT " + queue + " y ID name" + id + " DELAY " + random.nextInt(50);
           case 2 -> "Q.MPUT p PRIORITY " + random.nextInt(3) + " VALUES 2 a b";
@@ -196,11 +200,6 @@ class QueuesOnDiskTest {
           case 12 -> "Q.CANCEL " + queue + " name" + id + " " + id;
           case 13 -> "Q.UPDATE " + queue + " name" + id + " PAYLOAD u" + later(random);
           case 14 -> random.nextInt(9) == 0 ? "Q.PURGE p" : "Q.RETRY p ALL";
-          case 15 -> {
-            clock.adjust(Duration.ofHours(random.nextBoolean() ? 2 : -2));
-            EngineAccess.of(server).serverCron().tick();
-            yield "PING";
-          }
           default -> {
             clock.advance(Duration.ofMillis(random.nextInt(20)));
             EngineAccess.of(server).serverCron().tick();

@@ -46,7 +46,11 @@ final class KeyBatch {
     long expiry = key.expiry(1);
     // Only this form converts the ticks of a queue, which needs the offset in its payload.
     boolean hasOffset = key.activeFeatureVersion() >= FeatureVersion.CLOCK_STEPS;
-    command(5, hasOffset ? "RESTORE-ASKING" : "RESTORE", name, Long.toString(expiry == PackedRecord.NO_EXPIRY ? 0 : expiry));
+    command(
+        5,
+        hasOffset ? "RESTORE-ASKING" : "RESTORE",
+        name,
+        Long.toString(expiry == PackedRecord.NO_EXPIRY ? 0 : expiry));
     heap.add(2L * name.length());
     addWithoutCopy(KeyDump.of(key, 1, heap));
     out.bulk("ABSTTL");

@@ -174,7 +174,9 @@ final class Restore implements Command {
 
   /** The payload. An ignored checksum is removed, since it would fail in the append-only file. */
   private Slice payload(Call call) {
-    return debugSwitches.skipsChecksums() ? DumpPayload.withoutChecksum(call.arg(3)) : call.arg(3, new Slice());
+    return debugSwitches.skipsChecksums()
+        ? DumpPayload.withoutChecksum(call.arg(3))
+        : call.arg(3, new Slice());
   }
 
   /**

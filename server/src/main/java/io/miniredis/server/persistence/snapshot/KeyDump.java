@@ -114,7 +114,8 @@ public final class KeyDump {
         : offset;
   }
 
-  private static byte[] encodeLarge(@Nullable Value value, Slice text, long offset, HeapMeter heap) {
+  private static byte[] encodeLarge(
+      @Nullable Value value, Slice text, long offset, HeapMeter heap) {
     return DumpPayload.sealLarge(
         out -> write(new ValueWriter(), value, text, offset, out),
         ValueWriter.version(value),
@@ -131,7 +132,8 @@ public final class KeyDump {
     return payload;
   }
 
-  private static void write(ValueWriter values, @Nullable Value value, Slice text, long offset, RdbOutput out) {
+  private static void write(
+      ValueWriter values, @Nullable Value value, Slice text, long offset, RdbOutput out) {
     out.writeByte(ValueWriter.type(value));
     values.write(value, text, out);
     if (offset != NO_OFFSET) {

@@ -320,7 +320,8 @@ public final class RdbLoader implements RdbVisitor {
     if (value != null && joinsRunningClock()) {
       long offset = clock == null ? 0 : clock.offset();
       stored = ForeignTicks.convert(value, offset, engine.monotonicMillis(), now);
-    } else if (value instanceof PinnedValue pinned && pinned.lastChange() <= ClockOffset.MAX_MILLIS) {
+    } else if (value instanceof PinnedValue pinned
+        && pinned.lastChange() <= ClockOffset.MAX_MILLIS) {
       lastTick = Math.max(lastTick, pinned.lastChange());
     }
     uncheckedBytes += key.length() + (stored == null ? text.length() : stored.bytes());

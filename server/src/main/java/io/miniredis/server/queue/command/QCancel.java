@@ -13,8 +13,9 @@ import io.miniredis.server.queue.value.ResultWaiters;
 /**
  * Removes jobs in any state, and replies with their number. Their ids are free again, also in a
  * queue with DEDUP. A consumer that has leased one of them gets NOTLEASED at its next Q.EXTEND,
- * Q.DONE or Q.FAIL. Their unfinished children are cancelled too. With IFDEQ, it removes one job,
- * and only if that has this {@linkplain JobDigest digest}.
+ * Q.DONE or Q.FAIL, also if a later job has the id: see {@link LateWorkers}. Their unfinished
+ * children are cancelled too. With IFDEQ, it removes one job, and only if that has this {@linkplain
+ * JobDigest digest}.
  *
  * <p>Checked in this order: the digest, the key's type.
  */

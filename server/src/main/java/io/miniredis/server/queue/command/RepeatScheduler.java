@@ -122,7 +122,14 @@ final class RepeatScheduler {
     Slice payload = repeat.payload(new Slice());
     QueueJob job =
         QueueOperations.PUT.apply(
-            call, queue, null, payload, QueueArguments.putTime(call, now), 0, schedule.priority(), now);
+            call,
+            queue,
+            null,
+            payload,
+            QueueArguments.putTime(call, now),
+            0,
+            schedule.priority(),
+            now);
     if (!schedule.group().isEmpty()) {
       QueueOperations.ATTRIBUTE.apply(
           call, 1, queue, job, JobAttribute.GROUP, schedule.groupName());

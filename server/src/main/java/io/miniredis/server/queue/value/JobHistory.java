@@ -11,8 +11,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The history of a queue: finished jobs, their results, recent ids for deduplication, the
- * idempotency tokens of recent puts, and the {@link RevokedLeases}, which are never evicted. The oldest entries are evicted first. Evicting a result also
- * evicts its finished job, which would otherwise appear to have had no result.
+ * idempotency tokens of recent puts, and the {@link RevokedLeases}, which are never evicted. The
+ * oldest entries are evicted first. Evicting a result also evicts its finished job, which would
+ * otherwise appear to have had no result.
  */
 public final class JobHistory {
   private static final Slice NOTHING = new Slice();
@@ -53,8 +54,8 @@ public final class JobHistory {
   }
 
   /**
-   * Whether the history has deduplication ids, results, tokens or revoked leases, on which clients rely. Finished
-   * jobs are only informational.
+   * Whether the history has deduplication ids, results, tokens or revoked leases, on which clients
+   * rely. Finished jobs are only informational.
    */
   boolean isNeeded() {
     return size(ids) + size(results) + size(tokens) > 0 || revoked != null;
@@ -79,7 +80,9 @@ public final class JobHistory {
     return ids != null && ids.knows(id, now);
   }
 
-  /** Remembers a revoked lease until its end, by the {@linkplain RevokedLeases#hash hash} of its id. */
+  /**
+   * Remembers a revoked lease until its end, by the {@linkplain RevokedLeases#hash hash} of its id.
+   */
   void revoke(long hash, long until) {
     if (revoked == null) {
       revoked = new RevokedLeases();

@@ -803,8 +803,8 @@ public final class QueueOperations {
               (queue, n) -> queue.history().keepResults(n)));
 
   /**
-   * Removes the deduplication ids, results, idempotency tokens, finished jobs and revoked leases that have expired
-   * by the given time.
+   * Removes the deduplication ids, results, idempotency tokens, finished jobs and revoked leases
+   * that have expired by the given time.
    */
   public static final OfNumber SWEEP =
       register(

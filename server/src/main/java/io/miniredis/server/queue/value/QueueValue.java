@@ -1011,7 +1011,10 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
     return job.origin() == null ? job.limits() : JobLimits.NONE;
   }
 
-  /** Notes the client that has just got a job, in case it is one of the {@link GuardedJobs}, or has the id of one of the {@link RevokedLeases}. */
+  /**
+   * Notes the client that has just got a job, in case it is one of the {@link GuardedJobs}, or has
+   * the id of one of the {@link RevokedLeases}.
+   */
   public void fetchedBy(QueueJob job, long client) {
     jobs.guarded.fetched(job, client);
     RevokedLeases revoked = history.revoked();

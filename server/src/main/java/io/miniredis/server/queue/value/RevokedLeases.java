@@ -39,7 +39,8 @@ final class RevokedLeases {
 
   private final RecordTable byHash = new RecordTable();
   private final NavigableSet<Revoked> byEnd =
-      new TreeSet<>(Comparator.<Revoked>comparingLong(it -> it.due).thenComparingLong(it -> it.hash));
+      new TreeSet<>(
+          Comparator.<Revoked>comparingLong(it -> it.due).thenComparingLong(it -> it.hash));
   private final Slice key = new Slice();
 
   /** FNV-1a, which unlike the hash of the tables is the same in every process. */

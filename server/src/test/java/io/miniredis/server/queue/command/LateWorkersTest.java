@@ -126,7 +126,8 @@ class LateWorkersTest extends QueueTestBase {
     happen("Q.EXTEND q x 5000; Q.CANCEL q x; Q.ALTER q IDLE 1000 RESULTS 0");
     pass(4000);
     assertThat(send("EXISTS q")).isEqualTo(":1");
-    pass(4000);
+    pass(2000);
+    pass(2000);
     assertThat(send("EXISTS q")).isEqualTo(":0");
   }
 
