@@ -1,6 +1,5 @@
 package io.miniredis.it.docs;
 
-import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.testkit.Launcher;
@@ -9,6 +8,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.assertj.core.api.Assertions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -111,16 +112,17 @@ class TutorialsTest {
       shell.run("mini-redis --port 6379 &");
       shell.await("redis-cli -p 6379 PING", "PONG");
 
-      String replayed =
-          session
-              .lines()
-              .filter(line -> line.startsWith(prompt))
-              .map(line ->
-                  line + "\n" + shell.run(line.replace(prompt, "redis-cli -p 6379 --no-raw ")))
-              .collect(joining("", "$ redis-cli\n", ""));
+      Pattern delivery = Pattern.compile("\\d{16}");
+      StringBuilder replayed = new StringBuilder("$ redis-cli\n");
+      for (String line : session.lines().filter(it -> it.startsWith(prompt)).toList()) {
+        Matcher fetched = delivery.matcher(replayed);
+        String typed = fetched.find() ? delivery.matcher(line).replaceAll(fetched.group()) : line;
+        String reply = shell.run(typed.replace(prompt, "redis-cli -p 6379 --no-raw "));
+        replayed.append(typed).append('\n').append(reply);
+      }
 
-      String delivery = "\\d{16}";
-      assertThat(replayed.replaceAll(delivery, "N")).isEqualTo(session.replaceAll(delivery, "N"));
+      assertThat(delivery.matcher(replayed).replaceAll("N"))
+          .isEqualTo(delivery.matcher(session).replaceAll("N"));
     }
   }
 
