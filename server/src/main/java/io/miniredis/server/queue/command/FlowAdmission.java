@@ -9,7 +9,6 @@ import io.miniredis.server.queue.value.JobFlow;
 import io.miniredis.server.queue.value.JobParent;
 import io.miniredis.server.queue.value.JobState;
 import io.miniredis.server.queue.value.MemoryStall;
-import io.miniredis.server.queue.value.OperationReader;
 import io.miniredis.server.queue.value.QueueEvents;
 import io.miniredis.server.queue.value.QueueJob;
 import io.miniredis.server.queue.value.QueueOperations;
@@ -219,8 +218,7 @@ final class FlowAdmission {
       LOG.warn(
           "The flows of queue {} have waited for memory for {} seconds without progress: they need {} bytes,"
               + " and {} are free. Raise maxmemory or the heap, delete other data, or cancel some flows",
-          OperationReader.shortened(parent == null ? call.arg(1) : Slice.of(parent.root()))
-              .replaceAll("\\p{Cntrl}", "?"),
+          QueueErrors.loggable(call, parent == null ? call.arg(1) : Slice.of(parent.root())),
           stall.millis(now) / 1000,
           // Flows that would fit wait for the turn, which none needs above the level of a Request.
           largest + (stall.needed() > free ? WARNING_MARGIN : level(call, held + largest)),

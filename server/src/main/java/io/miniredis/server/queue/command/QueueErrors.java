@@ -1,8 +1,10 @@
 package io.miniredis.server.queue.command;
 
+import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.StableErrors;
 import io.miniredis.server.queue.cron.InvalidCronException;
+import io.miniredis.server.queue.value.OperationReader;
 import io.miniredis.server.value.bytes.Slice;
 
 /** The errors of queues. */
@@ -65,6 +67,11 @@ final class QueueErrors {
   private QueueErrors() {}
 
   /** The error for the invalid cron expression of a repeating job. */
+  /** A name for the server's log, unless the settings hide it. */
+  static String loggable(Call call, Slice name) {
+    return call.loggable(OperationReader.shortened(name).replaceAll("\\p{Cntrl}", "?"));
+  }
+
   static CommandError cron(Slice name, InvalidCronException problem) {
     return CommandError.of("ERR CRON of " + name + " " + problem.getMessage());
   }

@@ -4,7 +4,6 @@ import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.clock.MonotonicMillis;
 import io.miniredis.server.queue.cron.CronExpression;
 import io.miniredis.server.queue.value.JobAttribute;
-import io.miniredis.server.queue.value.OperationReader;
 import io.miniredis.server.queue.value.QueueEvents;
 import io.miniredis.server.queue.value.QueueJob;
 import io.miniredis.server.queue.value.QueueOperations;
@@ -60,8 +59,8 @@ final class RepeatScheduler {
       LOG.warn(
           "The repeating job '{}' of queue '{}' is more than {} minutes late, and MISSED SKIP skips"
               + " its run. Q.TRIGGER runs it now",
-          loggable(call, repeat.name(new Slice())),
-          loggable(call, call.arg(1)),
+          QueueErrors.loggable(call, repeat.name(new Slice())),
+          QueueErrors.loggable(call, call.arg(1)),
           LATE / 60_000);
     }
     if (pending != null && retries) {
@@ -102,10 +101,6 @@ final class RepeatScheduler {
       at = cron == null ? Long.MAX_VALUE : cron.next(at);
     }
     return times;
-  }
-
-  private static String loggable(Call call, Slice name) {
-    return call.loggable(OperationReader.shortened(name).replaceAll("\\p{Cntrl}", "?"));
   }
 
   private static boolean hasRoom(Call call, RepeatingJob repeat) {

@@ -390,12 +390,15 @@ class FlowAdmissionTest {
     for (int i = 0; client.send("SET other" + i + " " + "x".repeat(1000)).equals("+OK"); i++) {
       assertThat(i).isLessThan(4000);
     }
+    run("CONFIG SET hide-user-data-from-log yes");
     TestLogs.takeWarnings();
     for (int second = 0; second < 100; second++) {
       workForASecond(0);
     }
 
-    long needed = neededBytes(TestLogs.takeWarnings().getFirst());
+    String warning = TestLogs.takeWarnings().getFirst();
+    assertThat(warning).contains("queue *redacted* have");
+    long needed = neededBytes(warning);
     assertThat(needed).isLessThan(2 << 20);
     raiseLimitUntilFree(needed);
     for (int second = 0; finished < 100; second++) {
