@@ -66,12 +66,12 @@ final class QueueErrors {
 
   private QueueErrors() {}
 
-  /** The error for the invalid cron expression of a repeating job. */
   /** A name for the server's log, unless the settings hide it. */
   static String loggable(Call call, Slice name) {
     return call.loggable(OperationReader.shortened(name).replaceAll("\\p{Cntrl}", "?"));
   }
 
+  /** The error for the invalid cron expression of a repeating job. */
   static CommandError cron(Slice name, InvalidCronException problem) {
     return CommandError.of("ERR CRON of " + name + " " + problem.getMessage());
   }
