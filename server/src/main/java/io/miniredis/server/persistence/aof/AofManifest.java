@@ -34,6 +34,7 @@ record AofManifest(
   private static final Pattern HAS_CHECKSUM = Pattern.compile(".* type . .*(checksum|crc64:)");
   private static final int MIN_WORDS = 6;
   private static final int MAX_LINE_LENGTH = 1023;
+  private static final String RECORD = "mini-redis";
   private static final String END = "end";
   private static final String MARKED = "marked";
 
@@ -122,7 +123,10 @@ record AofManifest(
     }
     old.forEach(entry -> line(text, entry, 'h'));
     changes.forEach(entry -> line(text, entry, 'i'));
-    return withChecksum(text + (record == null ? "" : record.line()));
+    if (record != null && !text.isEmpty()) {
+      text.insert(text.indexOf("\n"), " " + RECORD + " \"" + record.text() + '"');
+    }
+    return withChecksum(text.toString());
   }
 
   private static String withChecksum(String text) {
@@ -163,13 +167,15 @@ record AofManifest(
     for (String line : text.lines().toList()) {
       number++;
       if (line.startsWith("#")) {
-        record = record == null ? AofRecord.parse(line) : record;
+        // Format 3 may have the record as a comment.
+        record = record == null ? AofRecord.parse(line.replace("# " + RECORD + " ", "")) : record;
         continue;
       }
       if (line.length() > MAX_LINE_LENGTH) {
         throw new ManifestException(number, "The AOF manifest file contains too long line");
       }
       Map<String, String> words = words(line, number);
+      record = record == null ? AofRecord.parse(words.getOrDefault(RECORD, "")) : record;
       Entry entry = entry(words, number);
       String type = words.getOrDefault("type", "");
       switch (type) {

@@ -8,11 +8,12 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an append-only file says about itself and the snapshot beside it. It is a comment at the end
- * of the manifest, which Redis skips, and drops when it writes a manifest of its own:
+ * What an append-only file says about itself and the snapshot beside it. It is a value in the first
+ * line of the manifest, under a key that Redis ignores, and drops when it writes a manifest of its
+ * own:
  *
  * <pre>
- * # mini-redis version 1799434800000 at 2:4096 ended snapshot 5b1e04a7 118-9c3f02d1 at 2:4096
+ * mini-redis "version 1799434800000 at 2:4096 ended snapshot 5b1e04a7 118-9c3f02d1 at 2:4096"
  * </pre>
  *
  * @param version the version of the data that the file has at {@code offset}
@@ -21,8 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record AofRecord(long version, Offset offset, boolean isEnded, List<Snapshot> snapshots) {
   private static final String OFFSET = " at (\\d{1,18}):(\\d{1,18})";
-  private static final Pattern HEAD =
-      Pattern.compile("# mini-redis version (\\d{1,18})" + OFFSET + "( ended)?");
+  private static final Pattern HEAD = Pattern.compile("version (\\d{1,18})" + OFFSET + "( ended)?");
   private static final Pattern SNAPSHOT = Pattern.compile(" snapshot (\\S+) (\\S+)" + OFFSET);
 
   /** A byte of the incremental file with a sequence number. */
@@ -53,16 +53,16 @@ public record AofRecord(long version, Offset offset, boolean isEnded, List<Snaps
     }
   }
 
-  String line() {
-    StringBuilder line = new StringBuilder("# mini-redis version " + version + offset.text());
+  String text() {
+    StringBuilder line = new StringBuilder("version " + version + offset.text());
     line.append(isEnded ? " ended" : "");
     for (Snapshot each : snapshots) {
       line.append(" snapshot " + each.name + " " + each.id + each.offset.text());
     }
-    return line.append('\n').toString();
+    return line.toString();
   }
 
-  /** Returns null for any other comment. */
+  /** Returns null for any other text. */
   static @Nullable AofRecord parse(String line) {
     Matcher head = HEAD.matcher(line);
     if (!head.lookingAt()) {

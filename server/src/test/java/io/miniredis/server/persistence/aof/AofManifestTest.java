@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -40,6 +41,15 @@ class AofManifestTest {
   @Test
   void commentsAreIgnored() throws Exception {
     assertThat(AofManifest.parse("# x\n" + TEXT)).isEqualTo(AofManifest.parse(TEXT));
+  }
+
+  @Test
+  void theRecordAddsNoLineSinceToolsTakeTheLastOneForTheCurrentFile() throws Exception {
+    AofManifest recorded =
+        AofManifest.parse(TEXT).with(new AofRecord(7, AofRecord.Offset.START, true, List.of()));
+
+    assertThat(recorded.text()).hasLineCount((int) TEXT.lines().count());
+    assertThat(AofManifest.parse(recorded.text())).isEqualTo(recorded);
   }
 
   @Test
