@@ -32,7 +32,7 @@ set "MR_VERSION=%MR_VERSION:"=%"
 if %MR_VERSION% GEQ 27 set "MR_FLAGS=%MR_FLAGS% -XX:G1IHOP=65"
 if %MR_VERSION% LSS 27 set "MR_FLAGS=%MR_FLAGS% -XX:InitiatingHeapOccupancyPercent=65"
 if %MR_VERSION% LSS 25 goto no_java
-set "MR_FLAGS=%MR_FLAGS% -XX:+UseCompactObjectHeaders -XX:GCCardSizeInBytes=128"
+set "MR_FLAGS=%MR_FLAGS% -XX:+UseCompactObjectHeaders -XX:-ReduceBulkZeroing -XX:GCCardSizeInBytes=128"
 
 :start
 "%MR_JAVA%" "-XX:VMOptionsFile=%MR_BIN%%MR_OPTIONS%" %MR_FLAGS% %MINI_REDIS_JAVA_OPTS% -jar "%MR_JAR%" %*
