@@ -147,7 +147,7 @@ public final class CallMemory {
    */
   public void admitGrowth(long bytes) {
     if (!keys.isReplayed()) {
-      limiter.admission().admitGrowth();
+      limiter.admission().admitGrowth(MemoryPurpose.GROWTH);
       limiter.admission().reserve(MemoryPurpose.GROWTH, bytes, 0, 0);
     }
   }

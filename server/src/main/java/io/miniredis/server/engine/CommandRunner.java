@@ -342,7 +342,7 @@ public final class CommandRunner {
         nested.begin(session, command.spec(), now);
         locks.declare(nested, command.spec());
         boolean puts = commands.row(command.id()).command.addsBacklog(nested);
-        jobs += puts ? nested.bytes() : 0;
+        jobs += puts ? CommandAdmission.estimate(nested) : 0;
         boolean fits = !puts || credit.hasRoomForJobs(jobs, nested.metadata().backlogBytes(1));
         nested.end();
         if (!fits) {

@@ -5,6 +5,9 @@ package io.miniredis.server.value;
  * finds them without a scan. Redis has no such type, so only a Mini-Redis replica can hold one.
  */
 public interface PinnedValue {
+  /** The {@link #backlogBytes} up to which a queue is short. */
+  long SHORT_BACKLOG = 64 << 10;
+
   /** The figures of one value at one moment. Immutable, and read without a lock. */
   interface Metrics {
     int database();

@@ -767,8 +767,8 @@ public final class DatabaseShard {
         : (bytes - pinnedKeys.valueBytes()) / unpinned * evictable(expiringOnly);
   }
 
-  long backlogBytes() {
-    return pinnedKeys.backlogBytes();
+  long backlogBytes(boolean ofShortQueues) {
+    return pinnedKeys.backlogBytes(ofShortQueues);
   }
 
   private boolean isEvictable(int address) {

@@ -15,6 +15,7 @@ final class PinnedKeys {
   private int expiring;
   private long valueBytes;
   private long backlogBytes;
+  private long shortBacklogBytes;
 
   /**
    * The highest ID, such as a job ID, that any deleted value had issued. New values continue after
@@ -38,7 +39,7 @@ final class PinnedKeys {
     if (entry.value instanceof PinnedValue value && keys.remove(entry)) {
       expiring -= expires ? 1 : 0;
       valueBytes -= entry.accounted;
-      backlogBytes -= value.swapCountedBacklog(0);
+      countBacklog(value, 0);
       lastRemovedId = Math.max(lastRemovedId, value.lastId());
     }
   }
@@ -47,14 +48,24 @@ final class PinnedKeys {
   void resized(KeyEntry entry, long deltaBytes) {
     if (!keys.isEmpty() && entry.value instanceof PinnedValue value) {
       valueBytes += deltaBytes;
-      long backlog = value.backlogBytes();
-      backlogBytes += backlog - value.swapCountedBacklog(backlog);
+      countBacklog(value, value.backlogBytes());
     }
   }
 
+  private void countBacklog(PinnedValue value, long bytes) {
+    long before = value.swapCountedBacklog(bytes);
+    backlogBytes += bytes - before;
+    shortBacklogBytes += ifShort(bytes) - ifShort(before);
+  }
+
+  /** Has a margin, so that no queue leaves the sum by a put that it got for being short. */
+  private static long ifShort(long bytes) {
+    return bytes <= 4 * PinnedValue.SHORT_BACKLOG ? bytes : 0;
+  }
+
   /** The sum of {@link PinnedValue#backlogBytes}. */
-  long backlogBytes() {
-    return backlogBytes;
+  long backlogBytes(boolean ofShortQueues) {
+    return ofShortQueues ? shortBacklogBytes : backlogBytes;
   }
 
   /** The heap size of these keys and their values: the part of a database that is not evictable. */
@@ -85,5 +96,6 @@ final class PinnedKeys {
     lastRemovedId = 0;
     valueBytes = 0;
     backlogBytes = 0;
+    shortBacklogBytes = 0;
   }
 }

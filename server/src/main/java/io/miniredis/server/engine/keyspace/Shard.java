@@ -302,11 +302,11 @@ public final class Shard {
   }
 
   /** The bytes of waiting jobs. Without the lock, it may be a moment old. */
-  public long backlogBytes() {
+  public long backlogBytes(boolean ofShortQueues) {
     long bytes = 0;
     for (int i = 0; i < used; i++) {
       DatabaseShard k = databases[i];
-      bytes += k == null ? 0 : k.backlogBytes();
+      bytes += k == null ? 0 : k.backlogBytes(ofShortQueues);
     }
     return bytes;
   }

@@ -71,7 +71,7 @@ public final class CommandAdmission {
     }
     try {
       if (credit.isSpent() && spec.grows) {
-        admitGrowth();
+        admitGrowth(growthOf(spec));
       }
       if (isLarge(args)) {
         MemoryPurpose use = usesReserve ? MemoryPurpose.LARGE_STEP : purposeOf(spec, nested);
@@ -92,8 +92,13 @@ public final class CommandAdmission {
     if (!spec.grows) {
       return MemoryPurpose.WORKING;
     }
-    return spec.is(CommandFlag.DENYOOM) && !nested
-        ? MemoryPurpose.LARGE_WRITE
+    return spec.is(CommandFlag.DENYOOM) && !nested ? MemoryPurpose.LARGE_WRITE : growthOf(spec);
+  }
+
+  /** Workers go on as far as scripts, or a server that scripts have filled could not drain. */
+  private static MemoryPurpose growthOf(CommandSpec spec) {
+    return spec.group() == CommandGroup.QUEUE && !spec.is(CommandFlag.DENYOOM)
+        ? MemoryPurpose.UNIT
         : MemoryPurpose.GROWTH;
   }
 
@@ -123,7 +128,12 @@ public final class CommandAdmission {
 
   /** Whether arguments are so large that they need a reservation. */
   public static boolean isLarge(Arguments args) {
-    return args.bytes() + (long) ELEMENT_BYTES * args.argc() >= ADMITTED;
+    return estimate(args) >= ADMITTED;
+  }
+
+  /** About the heap that arguments take if each is stored. */
+  public static long estimate(Arguments args) {
+    return args.bytes() + (long) ELEMENT_BYTES * args.argc();
   }
 
   /**
@@ -153,16 +163,16 @@ public final class CommandAdmission {
   }
 
   /**
-   * Checks that a write may add data: the data is below {@link HeapLimits#growth}, and the heap has
-   * room.
+   * Checks that a write may add data: the data is below the ceiling of its purpose, and the heap
+   * has room.
    *
    * @throws CommandError {@link CommandError#OUT_OF_HEAP}
    */
-  public void admitGrowth() {
+  public void admitGrowth(MemoryPurpose purpose) {
     credit.renew();
     try {
       if (credit.isSpent()) {
-        reservations.require(0, 0, MemoryPurpose.GROWTH);
+        reservations.require(0, 0, purpose);
       }
     } catch (CommandError e) {
       throw refused(e, 0);

@@ -255,11 +255,12 @@ public final class MemoryBudget {
     return switch (purpose) {
       case EXPENDABLE -> -excess(buffers) - limit() / 8;
       case OPTIONAL -> isCache() ? Long.MAX_VALUE : room(MemoryPurpose.EXPENDABLE);
-      case JOBS, SMALL_QUEUE -> {
+      case JOBS, SHORTER_QUEUE -> {
         long jobs = waitingJobs();
-        long free = -excess(0) + displaceable(jobs);
+        long free = -excess(0) + Math.max(0, evictable() - currentLimit() / 2);
         yield free - (jobs + free) / 8 - (purpose == MemoryPurpose.JOBS ? (jobs + free) / 64 : 0);
       }
+      case SHORT_QUEUES -> limit() / 128 - waitingJobs(true);
       case STEP -> disk.hasReserveLeft() ? reserve() - 1 - excess(buffers) : -1;
       case STEP_WITHOUT_BUFFERS -> disk.hasReserveLeft() ? reserve() - 1 - excess(0) : -1;
       case FLOW -> reserve() - excess(reserve()) + evictable();
@@ -296,18 +297,15 @@ public final class MemoryBudget {
     return Math.min(limit() / 16, limits.ceiling(MemoryPurpose.STEP) - limits.data());
   }
 
-  /** What jobs may take from a cache. A few always may, or a full cache would stop every queue. */
-  private long displaceable(long jobs) {
-    long evictable = evictable();
-    long few = Math.min(evictable, limit() / 64) - jobs;
-    return Math.max(0, Math.max(evictable - currentLimit() / 2, few));
-  }
-
   /** The bytes of the ready and delayed jobs of all queues. */
   public long waitingJobs() {
+    return waitingJobs(false);
+  }
+
+  private long waitingJobs(boolean ofShortQueues) {
     long bytes = 0;
     for (Shard shard : shards) {
-      bytes += shard.backlogBytes();
+      bytes += shard.backlogBytes(ofShortQueues);
     }
     return bytes;
   }
@@ -500,10 +498,9 @@ public final class MemoryBudget {
   public String backlogError() {
     return String.format(
         Locale.ROOT,
-        "OOM waiting jobs have used their share of the memory, %d of %d bytes: let workers catch up,"
-            + " delete data, or raise %s",
+        "OOM waiting jobs have used their share of the memory: they take %d bytes, and the rest is"
+            + " for other work; let workers catch up, delete data, or raise %s",
         waitingJobs(),
-        currentLimit(),
         isLimitedByMaxmemory() ? "maxmemory" : limits.setting());
   }
 

@@ -2,6 +2,7 @@ package io.miniredis.server.engine.memory;
 
 import io.miniredis.server.engine.keyspace.Shards;
 import io.miniredis.server.engine.spec.CommandSpec;
+import io.miniredis.server.value.PinnedValue;
 
 /**
  * Enforces {@code maxmemory} for one event loop without summing the {@link MemoryBudget} for each
@@ -76,7 +77,10 @@ public final class MemoryCredit {
     }
     long room = budget.room(MemoryPurpose.JOBS);
     jobsFit = room >= MAX_CREDIT * (budget.loops() + 1);
-    return bytes <= room || bytes + ofQueue <= budget.room(MemoryPurpose.SMALL_QUEUE);
+    return bytes <= room
+        || bytes + ofQueue <= budget.room(MemoryPurpose.SHORTER_QUEUE)
+        || (bytes + ofQueue <= PinnedValue.SHORT_BACKLOG
+            && bytes <= budget.room(MemoryPurpose.SHORT_QUEUES));
   }
 
   private long roomForData() {

@@ -22,11 +22,13 @@ public enum MemoryPurpose {
   OPTIONAL(Measure.LIMIT, 0),
   /**
    * Waiting jobs. They leave an eighth of what other data leaves, and a 64th for {@link
-   * #SMALL_QUEUE}. Evictable keys count as free only beyond half of the limit.
+   * #SHORTER_QUEUE}. Evictable keys count as free only beyond half of the limit.
    */
   JOBS(Measure.LIMIT, 0),
-  /** All waiting jobs of a queue that has few, so that the backlog of another does not stop it. */
-  SMALL_QUEUE(Measure.LIMIT, 0),
+  /** All waiting jobs of one queue, so that the backlog of a longer one does not stop it. */
+  SHORTER_QUEUE(Measure.LIMIT, 0),
+  /** All short queues together always get a 128th of the limit, however much else is stored. */
+  SHORT_QUEUES(Measure.LIMIT, 0),
   /** Data of commands with the flag {@code denyoom}. Beyond it, a cache evicts. */
   DATA(Measure.LIMIT, 0),
   /**
@@ -52,7 +54,7 @@ public enum MemoryPurpose {
   LARGE_STEP(Measure.STORED, 4),
   /** Writes without {@code denyoom}, such as EXPIRE, and units in a replication group. */
   GROWTH(Measure.STORED, 8, 8),
-  /** A transaction or script on a single server: see {@link UnitMemory}. */
+  /** A transaction or script on a single server ({@link UnitMemory}), and workers of a queue. */
   UNIT(Measure.STORED, 13),
   /** What a replica accepts: more than its master, but little enough to be loaded again. */
   REPLICATED(Measure.STORED, 14),

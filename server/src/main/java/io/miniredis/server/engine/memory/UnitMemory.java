@@ -34,14 +34,16 @@ public final class UnitMemory {
 
   /** In a cache, evicts what a unit with this request would lack. No shard may be locked. */
   public void evictFor(long bytes, CommandSpec spec, Arguments args) {
-    if (!eviction.isOn() || (credit.isAvailable() && isSmall(bytes))) {
+    if (!eviction.isOn() || (credit.isAvailable() && isSmall(bytes)) || undoes()) {
       return;
     }
-    long missing = allowanceOf(bytes) - budget.room(MemoryPurpose.UNIT) + budget.promised.get();
+    long data = allowanceOf(bytes) + budget.promised.get() - budget.room(MemoryPurpose.UNIT);
     long working = workingOf(bytes) - budget.room(MemoryPurpose.WORKING);
-    if (Math.max(missing, working) > 0 && !undoes()) {
-      long bytesToFree = Math.max(missing, Math.min(working, eviction.spare()));
-      eviction.free(bytesToFree, margin(), new OwnKeys().named(spec, args));
+    if (data > 0) {
+      eviction.free(
+          eviction.neededBy(data, working, bytes), margin(), new OwnKeys().named(spec, args));
+    } else if (working > 0) {
+      eviction.freeWorking(working + margin(), bytes, new OwnKeys().named(spec, args));
     }
   }
 

@@ -7,6 +7,7 @@ import io.miniredis.server.EmbeddedCluster;
 import io.miniredis.server.MiniRedis;
 import io.miniredis.server.engine.CommandTable;
 import io.miniredis.server.engine.LocalEngine;
+import io.miniredis.server.engine.spec.CommandGroup;
 import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.testing.TestLogs;
 import io.miniredis.server.testing.TestServer;
@@ -361,6 +362,7 @@ class HardLimitTest {
     for (CommandTable.Row row : server.engine().commands().allRows()) {
       CommandSpec spec = row.spec();
       int more = Math.abs(spec.arity()) - spec.name().split(" ").length;
+      others.set((spec.group() == CommandGroup.QUEUE ? 28L : 27L) * MB); // workers get further
       if (spec.grows) {
         assertRefused(send(client, spec.name() + " 1".repeat(Math.max(0, more))));
       } else if (spec.writes) {

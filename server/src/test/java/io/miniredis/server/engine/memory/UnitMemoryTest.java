@@ -54,6 +54,16 @@ class UnitMemoryTest {
   }
 
   @Test
+  void workersDrainAServerThatScriptsHaveFilled() {
+    client.send("Q.MPUT q VALUES 2 a b");
+    moveUntilRefused();
+
+    assertThat(client.send("Q.GET q COUNT 2 NOWAIT")).contains(" a ", " b ");
+    assertThat(client.send("Q.FAIL q 1")).doesNotStartWith("-");
+    assertThat(client.send("Q.DONE q 2")).isEqualTo(":1");
+  }
+
+  @Test
   void readsAndRemovalsAlwaysRun() {
     moveUntilRefused();
 

@@ -68,6 +68,7 @@ class BacklogShareTest {
         "Q.PUT q# $; Q.PUT q $",
         "Q.MPUT q VALUES 4 $ $ $ $",
         "MULTI; DEL other; INCR puts; Q.PUT q $; EXEC",
+        "MULTI; Q.MPUT q VALUES 20 x x x x x x x x x x x x x x x x x x x x; EXEC",
         "EVAL redis.call('INCR','puts')redis.call('Q.PUT',KEYS[1],ARGV[1]) 1 q $",
         "EVAL redis.call('Q.PUT','q',ARGV[1]) 0 $",
       })
@@ -111,6 +112,10 @@ class BacklogShareTest {
   @Test
   void aSmallQueueWorksBesideABacklogOnANearlyFullServerAndInAFullCache() {
     fillWithJobs();
+    works("small");
+    for (int i = 0; i < 400; i++) {
+      client.send("SET session" + i + " " + KILOBYTE);
+    }
     works("small");
 
     client.send("FLUSHALL");
