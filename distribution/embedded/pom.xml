@@ -238,6 +238,18 @@
                     <exclude>io/netty/handler/codec/serialization/**</exclude>
                   </excludes>
                 </filter>
+                <!-- Nothing refers to coverages, simplification, linear references, AWT, GML or KML. -->
+                <filter>
+                  <artifact>org.locationtech.jts:jts-core</artifact>
+                  <excludes>
+                    <exclude>org/locationtech/jts/coverage/**</exclude>
+                    <exclude>org/locationtech/jts/simplify/**</exclude>
+                    <exclude>org/locationtech/jts/linearref/**</exclude>
+                    <exclude>org/locationtech/jts/awt/**</exclude>
+                    <exclude>org/locationtech/jts/io/gml2/**</exclude>
+                    <exclude>org/locationtech/jts/io/kml/**</exclude>
+                  </excludes>
+                </filter>
                 <!-- Search uses only Double Metaphone. -->
                 <filter>
                   <artifact>commons-codec:commons-codec</artifact>
