@@ -3,6 +3,7 @@ package io.miniredis.server.command.server;
 import io.miniredis.server.command.shared.ServerParts;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.engine.Engine;
+import io.miniredis.server.engine.memory.MemoryPurpose;
 import io.miniredis.server.metrics.LatencyMonitor;
 import io.miniredis.server.persistence.Persistence;
 import io.miniredis.server.persistence.PersistenceInfo;
@@ -32,6 +33,8 @@ public final class UnlockedInfo {
         .put("maxmemory", engine.config().number(Settings.MAXMEMORY))
         .put("jvm_heap_limit", engine.memory().currentHeapLimit())
         .put("jvm_heap_pacing_ms", engine.memory().pacedMillis())
+        .put("waiting_jobs_bytes", engine.memory().waitingJobs())
+        .put("waiting_jobs_room", engine.memory().room(MemoryPurpose.JOBS))
         .put("mem_clients_normal", engine.memory().clients());
     writePersistence(text, engine, server.persistence());
     writeReplication(text, server.replication());
