@@ -65,7 +65,7 @@ def run(options: argparse.Namespace, server: Server, row: Row, requests: int) ->
 
 
 def measure(options: argparse.Namespace, figures: Figures) -> None:
-    with running(options, "--appendonly", "yes", "--auto-aof-rewrite-percentage", 0) as servers:
+    with running(options, "--appendonly", "yes", "--auto-aof-rewrite-min-size", "1000gb") as servers:
         *ours, redis = servers
         for row in ROWS:
             trial = int(options.seconds * 2000 * row.pipeline) + 1
