@@ -797,7 +797,7 @@ public final class Call extends Arguments {
       memory.reserve(StringValue.roomy(length));
     }
     StringValue value = findOrCreate(arg, StringValue.TYPE);
-    if (parts.memory().isBorrowed(value.array())) {
+    if (parts.shards().borrowedArrays().contains(value.array())) {
       memory.reserveWorking(unlessReplayed(value.bytes()));
       value.copyArray();
     }

@@ -75,7 +75,7 @@ public final class CallMemory {
    * step is rounded up as if it were one array. No key is evicted for it.
    */
   public HeapMeter newMeter() {
-    return new HeapMeter(bytes -> extend(limiter.admission().footprint(bytes), 0, null));
+    return new HeapMeter(bytes -> extend(limiter.reservations().footprint(bytes), 0, null));
   }
 
   /**

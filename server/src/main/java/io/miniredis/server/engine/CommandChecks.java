@@ -163,11 +163,6 @@ public final class CommandChecks {
         && !admission.admitQueued(spec, call, session.transaction().argumentBytes())) {
       return budget.outOfHeapError();
     }
-    if (spec.runsScripts
-        && call.bytes() >= MemoryBudget.LARGE
-        && row.is(CommandFlag.MAY_REPLICATE, call, null)) {
-      admission.evictForScript(spec, call);
-    }
     if (budget.isCache() && isUnit(session, spec) && mayWrite(session, row, call)) {
       long request = queueing ? session.transaction().requestBytes() : call.bytes();
       unit.evictFor(request, spec, call);

@@ -374,7 +374,7 @@ public final class BackupScheduler {
     backup.settings();
     SnapshotDecoding decoding =
         new SnapshotDecoding(
-            bytes -> bytes <= engine.memory().room(MemoryPurpose.BACKGROUND), ended::isDone);
+            bytes -> bytes <= engine.memory().room(MemoryPurpose.WORKING) / 2, ended::isDone);
     if (!decoding.run(backup)) {
       LOG.warn(
           "The heap has no room to decode a large value of the new backup, so only the checksums"

@@ -157,7 +157,8 @@ abstract class FullHeapSnapshotCases {
   private String refillInAScript() {
     return client.send(
         "EVAL local\ts=string.rep('x',10000)\tfor\ti=1,ARGV[1]\tdo\tredis.call('set',i,s)\tend\treturn\t1 0 "
-            + Math.min(budget.heapLimit(), budget.limits().growth() - ballast) / 10_100);
+            + Math.min(budget.heapLimit(), budget.limits().ceiling(MemoryPurpose.GROWTH) - ballast)
+                / 10_100);
   }
 
   private void assertIsAborted(Runnable whileStuck) {

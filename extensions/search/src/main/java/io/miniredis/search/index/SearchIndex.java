@@ -8,6 +8,7 @@ import io.miniredis.search.schema.IndexOption;
 import io.miniredis.search.text.TermVariants;
 import io.miniredis.search.text.Tokenizer;
 import io.miniredis.server.engine.Engine;
+import io.miniredis.server.engine.memory.MemoryPurpose;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.KeyspaceEvent;
 import io.miniredis.server.value.bytes.Slice;
@@ -187,7 +188,7 @@ public final class SearchIndex {
   }
 
   private long growthLimit() {
-    return engine.memory().limits().growth();
+    return engine.memory().limits().ceiling(MemoryPurpose.GROWTH);
   }
 
   // ---- builds

@@ -144,10 +144,7 @@ public final class CommandAdmission {
     limitsReplay = on;
   }
 
-  /**
-   * Whether replayed commands are checked against the memory limits. Those from the server's own
-   * logs are not, since they were checked when they first ran.
-   */
+  /** Those from the server's own logs are not checked, since they were when they first ran. */
   public boolean limitsReplay() {
     return limitsReplay;
   }
@@ -159,7 +156,7 @@ public final class CommandAdmission {
    */
   public void admitReplicated(long bytes) {
     reservations.require(bytes, bytes, MemoryPurpose.REPLICATED);
-    reservations.reserve(bytes, MemoryPurpose.REPLICATED);
+    reservations.reserve(bytes, MemoryPurpose.REPLICATED, 0, 0);
   }
 
   /**
@@ -183,7 +180,7 @@ public final class CommandAdmission {
     credit.requestRecount();
     if (spec.summarizes) {
       admitElement(args.length(1));
-      reservations.reserve((long) SUMMARY_BYTES * args.argc(), MemoryPurpose.WORKING);
+      reservations.reserve((long) SUMMARY_BYTES * args.argc(), MemoryPurpose.WORKING, 0, 0);
     } else if (spec.grows) {
       long stored = storedBytes(spec, args);
       try {
@@ -198,13 +195,12 @@ public final class CommandAdmission {
         postponed = new MemoryNeed(stored, 0, args.bytes());
         return;
       }
-      reservations.reserve(stored, use);
+      reservations.reserve(stored, use, 0, 0);
     } else if (spec.group() == CommandGroup.CONNECTION) {
       admitClientState(HeapSize.ofContent(args.bytes())); // a name, or prefixes to track
     } else if (!spec.writes || spec.is(CommandFlag.BLOCKING)) {
-      reservations.reserve(
-          args.bytes(),
-          MemoryPurpose.WORKING); // for a message, a name, or the copy of a waiting command
+      // for a message, a name, or the copy of a waiting command
+      reservations.reserve(args.bytes(), MemoryPurpose.WORKING, 0, 0);
     }
     if (spec.writes && conditions.has(ServerConditions.LOGGED)) {
       reserveEffects(args.bytes(), nested);
@@ -298,11 +294,6 @@ public final class CommandAdmission {
       long soFar = reservations.reserved() + Math.min(bytes, budget.hardLimit());
       throw refused(refusal, soFar + MemoryBudget.LARGE); // the unknown rest counts as a step
     }
-  }
-
-  /** Returns the heap that an array of this many bytes takes, if it is large enough to reserve. */
-  public long footprint(long bytes) {
-    return reservations.footprint(bytes);
   }
 
   /**
@@ -429,17 +420,6 @@ public final class CommandAdmission {
       missing -= needed;
     }
     return missing <= 0 || eviction.freeWorking(missing, bytes, new OwnKeys().named(spec, args));
-  }
-
-  /**
-   * Evicts to make room for the large arguments of a script, which it will probably store. No shard
-   * may be locked.
-   */
-  public void evictForScript(CommandSpec spec, Arguments args) {
-    long missing = args.bytes() - budget.room(MemoryPurpose.LARGE_WRITE);
-    if (missing > 0) {
-      eviction.free(missing, 0, new OwnKeys().named(spec, args));
-    }
   }
 
   /**

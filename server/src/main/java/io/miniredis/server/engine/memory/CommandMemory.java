@@ -26,17 +26,8 @@ public final class CommandMemory {
 
   /**
    * Reserves memory for a large allocation of the running command, until it ends. The heap has room
-   * for small ones.
-   *
-   * @throws CommandError {@link CommandError#OUT_OF_HEAP}
-   */
-  void reserve(long bytes, MemoryPurpose use) {
-    reserve(bytes, use, 0, 0);
-  }
-
-  /**
-   * Reserves memory for a use and working memory in one step, so that a refusal knows all that the
-   * command lacks.
+   * for small ones. Memory for a use and working memory are reserved in one step, so that a refusal
+   * knows all that the command lacks.
    *
    * @param spare the room that must be left
    * @throws CommandError {@link CommandError#OUT_OF_HEAP}
@@ -74,7 +65,7 @@ public final class CommandMemory {
   }
 
   /** The heap that an allocation takes; 0 if it is too small to be reserved. */
-  long footprint(long bytes) {
+  public long footprint(long bytes) {
     return bytes < MemoryBudget.LARGE ? 0 : HeapSize.ofContent(Math.min(bytes, budget.hardLimit()));
   }
 
@@ -127,16 +118,14 @@ public final class CommandMemory {
       boolean inUnit = use == MemoryPurpose.GROWTH && unit.allowance() > 0;
       data = budget.reservedForData.get() + stored - (inUnit ? unit.room() : budget.room(use));
     }
-    if (data > 0 || !makeRoom(total, use)) {
+    boolean fits =
+        data <= 0
+            && (use == MemoryPurpose.REPLICATED // which cannot wait for the buffers of others
+                ? lease.bytes() + total <= budget.room(MemoryPurpose.AT_REST)
+                : budget.reclaim(total) || lease.bytes() + total < unit.allowance());
+    if (!fits) {
       throw waits.refusal(data, total - budget.room(MemoryPurpose.WORKING));
     }
-  }
-
-  /** A replicated write cannot wait for the buffers of others, so it ignores them. */
-  private boolean makeRoom(long bytes, MemoryPurpose use) {
-    return use == MemoryPurpose.REPLICATED
-        ? lease.bytes() + bytes <= budget.room(MemoryPurpose.AT_REST)
-        : budget.reclaim(bytes) || lease.bytes() + bytes < unit.allowance();
   }
 
   /** The bytes that are reserved now. */

@@ -1,8 +1,8 @@
 package io.miniredis.server.engine.memory;
 
 /**
- * The three limits of a server's heap, in bytes. The room between them is working memory: input,
- * replies, effects for the log, and copies for a snapshot.
+ * The limits of a server's heap, in bytes. The room between them is working memory: input, replies,
+ * effects for the log, and copies for a snapshot.
  *
  * <p>A server that has the whole heap derives them from the {@link HeapCapacity}, which must hold
  * each of two peaks. While the server runs: the hard limit, and the gaps in the arenas, which the
@@ -10,14 +10,13 @@ package io.miniredis.server.engine.memory;
  * #largestCopy copy of one element}.
  *
  * @param data beyond it, commands with the flag {@code denyoom} are refused
- * @param growth beyond it, every command that may add data is refused
  * @param hard the limit of data and working memory together
- * @param setting what a user must raise to raise all three, as errors name it
+ * @param setting what a user must raise to raise both, as errors name it
  * @param process the memory of the container or machine; {@link Long#MAX_VALUE} if it is unknown
  * @param weighsObjects whether objects lower the {@linkplain #dataWith data limit}
  */
 public record HeapLimits(
-    long data, long growth, long hard, String setting, long process, boolean weighsObjects) {
+    long data, long hard, String setting, long process, boolean weighsObjects) {
   /** The smallest hard limit that an embedded server accepts. */
   public static final long MIN_BYTES = 4 << 20;
 
@@ -57,7 +56,7 @@ public record HeapLimits(
   }
 
   HeapLimits weighingObjects() {
-    return of(data, hard, setting, process, true);
+    return new HeapLimits(data, hard, setting, process, true);
   }
 
   static HeapLimits ofCapacity(long capacity) {
@@ -67,7 +66,7 @@ public record HeapLimits(
     double whileRunning = (room - working - GAPS * GROWTH * working) / (1 + GAPS);
     double whileLoading = room - (GROWTH + COPY) * working;
     long data = (long) Math.min(whileRunning, whileLoading);
-    return of(data, data + (long) working, XMX, Long.MAX_VALUE, false);
+    return new HeapLimits(data, data + (long) working, XMX, Long.MAX_VALUE, false);
   }
 
   /** The default limits of an embedded server: half of the heap stays with the host program. */
@@ -77,19 +76,13 @@ public record HeapLimits(
 
   /** The limits of an embedded server with this hard limit. */
   public static HeapLimits ofEmbedded(long hard) {
-    return of((long) (hard * DATA / (DATA + 1)), hard, EMBEDDED, Long.MAX_VALUE, false);
+    return new HeapLimits((long) (hard * DATA / (DATA + 1)), hard, EMBEDDED, Long.MAX_VALUE, false);
   }
 
   /** The largest hard limit of an embedded server that this JVM can honor. */
   public static long largestEmbedded() {
     long capacity = HeapCapacity.ofThisJvm();
     return Math.max(MIN_BYTES, (long) (capacity * (DATA + 1) / (DATA + GROWTH + COPY)));
-  }
-
-  private static HeapLimits of(
-      long data, long hard, String setting, long process, boolean weighsObjects) {
-    return new HeapLimits(
-        data, data + (long) ((hard - data) * GROWTH), hard, setting, process, weighsObjects);
   }
 
   /**
@@ -99,7 +92,7 @@ public record HeapLimits(
    * @param setting the setting that error messages tell the user to raise
    */
   public HeapLimits within(long process, String setting) {
-    return of(data, hard, setting, process, weighsObjects);
+    return new HeapLimits(data, hard, setting, process, weighsObjects);
   }
 
   /**
@@ -108,7 +101,7 @@ public record HeapLimits(
   public HeapLimits atMost(long otherData, long otherHard, String member) {
     return otherData >= data
         ? this
-        : of(
+        : new HeapLimits(
             otherData,
             Math.min(hard, otherHard),
             "the heap of the smallest member, " + member,
@@ -118,7 +111,7 @@ public record HeapLimits(
 
   /** Returns the limits for one server when this many servers share the heap equally. */
   public HeapLimits dividedBy(int servers) {
-    return of(data / servers, hard / servers, setting, process, weighsObjects);
+    return new HeapLimits(data / servers, hard / servers, setting, process, weighsObjects);
   }
 
   /**

@@ -112,7 +112,7 @@ public final class InputBufferLimiter {
    */
   private void reclaim(long toRun, long own) {
     eviction.freeSpare(
-        Math.min(toRun - budget.room(MemoryPurpose.DEFERRABLE), budget.heldByOthers(own)));
+        Math.min(toRun - budget.room(MemoryPurpose.DEFERRABLE), budget.heldByOthers(own)), null);
     if (budget.room(MemoryPurpose.WORKING) < toRun) {
       queue.checkProgress();
     }
@@ -148,7 +148,7 @@ public final class InputBufferLimiter {
     if (!queue.hasWaiters()) {
       return true;
     }
-    eviction.freeSpare(missingToWait(own));
+    eviction.freeSpare(missingToWait(own), null);
     return missingToWait(own) <= 0;
   }
 

@@ -68,7 +68,7 @@ public final class KeyEviction {
   Result run() {
     Result result = Result.DONE;
     if (budget.room(MemoryPurpose.DATA) < 0 && isAllowed()) {
-      result = budget.maxmemory() == 0 ? refuse() : evict();
+      result = evict();
     }
     stats.evictionEnded(result == Result.DONE, clock.nanos());
     if (result == Result.UNFINISHED) {
@@ -121,13 +121,8 @@ public final class KeyEviction {
 
   /**
    * Evicts keys to free up to {@code bytes}, but only from the data above three quarters of the
-   * memory limit ({@link #spare}).
+   * memory limit ({@link #spare}), and except those of a command.
    */
-  void freeSpare(long bytes) {
-    freeSpare(bytes, null);
-  }
-
-  /** As {@link #freeSpare(long)}, but keeps the keys of a command. */
   void freeSpare(long bytes, @Nullable OwnKeys own) {
     long wanted = Math.min(bytes, spare());
     if (wanted > 0) {
@@ -160,12 +155,11 @@ public final class KeyEviction {
     return hard - data > budget.heldByOthers(buffers) ? hard : data;
   }
 
-  private Result refuse() {
-    budget.warnOfFullHeap();
-    return Result.FAILED;
-  }
-
   private Result evict() {
+    if (budget.maxmemory() == 0) {
+      budget.warnOfFullHeap();
+      return Result.FAILED;
+    }
     MaxmemoryPolicy policy = config.get(Settings.MAXMEMORY_POLICY);
     long begin = clock.nanos();
     Result result = policy == MaxmemoryPolicy.NOEVICTION ? Result.FAILED : evict(policy);

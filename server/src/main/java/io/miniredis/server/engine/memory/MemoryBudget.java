@@ -43,21 +43,8 @@ import org.slf4j.LoggerFactory;
  * <p>The <em>room</em> is what all of them leave below the hard limit. The <em>working memory</em>
  * is the distance from the data limit to the hard limit: the room of a full server at rest.
  *
- * <p><b>Three kinds of holders.</b> Each has its own reason why it cannot exhaust the heap:
- *
- * <ol>
- *   <li>What can be refused is <em>reserved</em> before it is allocated: large input, values,
- *       replies and copies. Reservations come from the same room, so together they end at the hard
- *       limit. {@link MemoryLimiter} follows a command through these steps.
- *   <li>What cannot be refused, since its write has run, has a share. The shares add up to the
- *       working memory, so they fit even if the server is full and all owners need theirs at once.
- *   <li>Small buffers of clients are counted after their allocation, since a reservation for each
- *       would cost too much. Thousands of them can overdraw the account, and so can an owner that
- *       claims its share while commands use it. The ceilings above the hard limit bound that.
- * </ol>
- *
  * <p>A new holder {@linkplain #open opens} a reservation, or gets a share in {@link MemoryPurpose}
- * at the expense of the others.
+ * at the expense of the others. {@link MemoryLimiter} follows a command through its steps.
  *
  * <p><b>Threads.</b> The sums are read without a lock. While there is a {@code maxmemory}, a shard
  * is counted again, under its lock, after every command that had it locked, and in every tick. So
@@ -241,10 +228,7 @@ public final class MemoryBudget {
     return switch (purpose.measure) {
       case LIMIT -> roomBelowLimit(purpose);
       case STORED -> limits.ceiling(purpose) - stored();
-      case ALL -> {
-        long room = limits.ceiling(purpose) - stored() - heldByOthers(0);
-        yield purpose == MemoryPurpose.BACKGROUND ? room / 2 : room;
-      }
+      case ALL -> limits.ceiling(purpose) - stored() - heldByOthers(0);
       case UNBORROWED -> limits.ceiling(purpose) - stored() - heldByOthers(borrowed.workingBytes());
       case NONE -> Long.MIN_VALUE / 2;
     };
@@ -252,6 +236,7 @@ public final class MemoryBudget {
 
   private long roomBelowLimit(MemoryPurpose purpose) {
     long buffers = maxmemory() / 4;
+    long reserve = Math.min(limit() / 16, limits.ceiling(purpose) - limits.data());
     return switch (purpose) {
       case EXPENDABLE -> -excess(buffers) - limit() / 8;
       case OPTIONAL -> isCache() ? Long.MAX_VALUE : room(MemoryPurpose.EXPENDABLE);
@@ -261,10 +246,10 @@ public final class MemoryBudget {
         yield free - (jobs + free) / 8 - (purpose == MemoryPurpose.JOBS ? (jobs + free) / 64 : 0);
       }
       case SHORT_QUEUES -> limit() / 128 - waitingJobs(true);
-      case STEP -> disk.hasReserveLeft() ? reserve() - 1 - excess(buffers) : -1;
-      case STEP_WITHOUT_BUFFERS -> disk.hasReserveLeft() ? reserve() - 1 - excess(0) : -1;
-      case FLOW -> reserve() - excess(reserve()) + evictable();
-      case FLOW_WITHOUT_BUFFERS -> reserve() - excess(0) + evictable();
+      case STEP -> disk.hasReserveLeft() ? reserve - 1 - excess(buffers) : -1;
+      case STEP_WITHOUT_BUFFERS -> disk.hasReserveLeft() ? reserve - 1 - excess(0) : -1;
+      case FLOW -> reserve - excess(reserve) + evictable();
+      case FLOW_WITHOUT_BUFFERS -> reserve - excess(0) + evictable();
       default -> -excess(buffers);
     };
   }
@@ -291,10 +276,6 @@ public final class MemoryBudget {
     long lasting = pubsub == null ? 0 : pubsub.subscriptionBytes();
     long buffers = Math.min(Math.max(0, buffered() - lasting), maxBuffers);
     return Math.max(beyondHeap, stored + lasting + buffers - max);
-  }
-
-  private long reserve() {
-    return Math.min(limit() / 16, limits.ceiling(MemoryPurpose.STEP) - limits.data());
   }
 
   /** The bytes of the ready and delayed jobs of all queues. */
@@ -337,8 +318,7 @@ public final class MemoryBudget {
 
   /** The bytes between a ceiling and the hard limit; negative if it lies above. */
   long leftBy(MemoryPurpose purpose) {
-    HeapLimits now = limits;
-    return now.hard() - now.ceiling(purpose);
+    return hardLimit() - limits.ceiling(purpose);
   }
 
   /**
@@ -521,11 +501,6 @@ public final class MemoryBudget {
   /** The error line for {@link CommandError#OUT_OF_HEAP}. */
   public String outOfHeapError() {
     return error("not enough memory left for this command");
-  }
-
-  /** Whether a reply is being sent from this array, so that its bytes must not change. */
-  public boolean isBorrowed(byte[] array) {
-    return borrowed.contains(array);
   }
 
   /** The pooled arrays that are kept for reuse, outside this account. */

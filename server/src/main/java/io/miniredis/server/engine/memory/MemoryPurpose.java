@@ -63,8 +63,6 @@ public enum MemoryPurpose {
 
   // ---- working memory
 
-  /** Optional work that allocates without a reservation: half of what {@link #WORKING} has. */
-  BACKGROUND(Measure.ALL, 32),
   /**
    * Work that has a slower way: beyond it, large commands take turns and replies are not copied.
    */

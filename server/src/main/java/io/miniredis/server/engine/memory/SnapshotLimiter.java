@@ -211,7 +211,7 @@ public final class SnapshotLimiter implements SnapshotMemory.Limit {
    */
   void relieve(KeyEviction eviction) {
     if (evictionDue.getAndSet(false)) {
-      eviction.freeSpare(share() - budget.room(MemoryPurpose.SNAPSHOT));
+      eviction.freeSpare(share() - budget.room(MemoryPurpose.SNAPSHOT), null);
       update();
     }
   }

@@ -34,11 +34,17 @@ public final class UnitMemory {
 
   /** In a cache, evicts what a unit with this request would lack. No shard may be locked. */
   public void evictFor(long bytes, CommandSpec spec, Arguments args) {
-    if (!eviction.isOn() || (credit.isAvailable() && isSmall(bytes)) || undoes()) {
+    if (!eviction.isOn() || (credit.isAvailable() && isSmall(bytes))) {
       return;
     }
     long data = allowanceOf(bytes) + budget.promised.get() - budget.room(MemoryPurpose.UNIT);
     long working = workingOf(bytes) - budget.room(MemoryPurpose.WORKING);
+    if (undoes()) { // a script will probably store its large arguments
+      boolean stores = spec.runsScripts && bytes >= MemoryBudget.LARGE;
+      data = stores ? bytes - budget.room(MemoryPurpose.LARGE_WRITE) : 0;
+      working = 0;
+    }
+
     if (data > 0) {
       eviction.free(
           eviction.neededBy(data, working, bytes), margin(), new OwnKeys().named(spec, args));

@@ -19,11 +19,16 @@ class HeapLimitsTest {
     long before = 0;
     for (long capacity = 5 * MIB; capacity < 1L << 38; capacity += capacity / 50) {
       HeapLimits limits = HeapLimits.ofCapacity(capacity);
-      assertThat(limits.growth() + limits.largestCopy()).isLessThanOrEqualTo(capacity);
-      assertThat(limits.data()).isGreaterThan(before).isLessThan(limits.growth());
+      assertThat(limits.ceiling(MemoryPurpose.GROWTH) + limits.largestCopy())
+          .isLessThanOrEqualTo(capacity);
+      assertThat(limits.data())
+          .isGreaterThan(before)
+          .isLessThan(limits.ceiling(MemoryPurpose.GROWTH));
       assertThat(limits.ceiling(MemoryPurpose.REPLICATED))
-          .isStrictlyBetween(limits.growth(), limits.hard());
-      assertThat(limits.hard() + limits.growth() / 8).as("with gaps").isLessThanOrEqualTo(capacity);
+          .isStrictlyBetween(limits.ceiling(MemoryPurpose.GROWTH), limits.hard());
+      assertThat(limits.hard() + limits.ceiling(MemoryPurpose.GROWTH) / 8)
+          .as("with gaps")
+          .isLessThanOrEqualTo(capacity);
       before = limits.data();
     }
   }

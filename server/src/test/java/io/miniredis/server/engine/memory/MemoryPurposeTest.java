@@ -32,7 +32,7 @@ class MemoryPurposeTest {
           long shares = Stream.of(MemoryPurpose.values()).mapToLong(budget::share).sum();
 
           assertThat(limits.data() + shares).isBetween(limits.hard() - 32, limits.hard());
-          assertThat(limits.growth() - limits.data())
+          assertThat(limits.ceiling(MemoryPurpose.GROWTH) - limits.data())
               .isLessThan(budget.share(MemoryPurpose.GROWTH) + 32);
         });
   }

@@ -32,7 +32,7 @@ class MemoryPageTest {
     assertThat(Files.readString(Path.of("../../docs/internals/memory.md")))
         .contains(
             "| Data limit | " + mebibytes(limits.data()),
-            "| Growth limit | " + mebibytes(limits.growth()),
+            "| Growth limit | " + mebibytes(limits.ceiling(MemoryPurpose.GROWTH)),
             "| Hard limit | " + mebibytes(limits.hard()),
             "the working memory is " + mebibytes(limits.hard() - limits.data()));
   }
