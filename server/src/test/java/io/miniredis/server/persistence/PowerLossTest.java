@@ -202,6 +202,8 @@ class PowerLossTest {
     for (int i = 0; i < COMMANDS; i++) {
       command();
       maybeTakeImage(); // even if the disk is rarely used
+      // As a client does. Otherwise the writer may not run at all, and no image has unsynced bytes.
+      assertThat(Replies.await(local.engine, Need.WRITE)).isTrue();
       maybeTakeImage();
       if (random.nextInt(40) == 0) {
         aof.rewrite();
