@@ -4,6 +4,8 @@ import static io.miniredis.server.cluster.simulation.SimulatedClient.CLOSED;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ReplayWorkload {
   private static final String MARK = "@@";
+  private static final Pattern TIME = Pattern.compile("\\b(put|started|ended|finished) :(\\d{13})");
 
   /** A set of keys, with the commands that read and change them. */
   interface Subject {
@@ -114,8 +117,24 @@ final class ReplayWorkload {
   private void requireEqual(String who, String found, String left) {
     simulation.count("replay: compared with " + who);
     simulation.require(
-        found.equals(left),
+        found.equals(left)
+            || (simulation.hadWrongClock()
+                && withRelativeTimes(found).equals(withRelativeTimes(left))),
         () -> who + " shows " + excerpt(found, left) + " instead of " + excerpt(left, found));
+  }
+
+  /**
+   * Replies show the times of jobs by the group's clock as it is set now, so a correction moves all
+   * of them alike. It moves the next time of a schedule only if that has an interval.
+   */
+  private static String withRelativeTimes(String replies) {
+    long first = TIME.matcher(replies).results().mapToLong(ReplayWorkload::timeOf).min().orElse(0);
+    return TIME.matcher(replies.replaceAll("\\bnext :\\d{13}", "next"))
+        .replaceAll(time -> "$1 +" + (timeOf(time) - first));
+  }
+
+  private static long timeOf(MatchResult time) {
+    return Long.parseLong(time.group(2));
   }
 
   /** The part of a text around its first difference from another. */
