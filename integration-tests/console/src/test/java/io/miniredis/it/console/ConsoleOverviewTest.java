@@ -11,6 +11,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The requests that answer "Why is it slow?". */
 class ConsoleOverviewTest {
@@ -84,11 +86,11 @@ class ConsoleOverviewTest {
     assertThat(page.post("ping", "").body()).isEqualTo("{\"isStalled\":true}");
   }
 
-  @Test
-  void memoryIsFullOnceTheSmallestPutIsRefused() {
+  @ParameterizedTest
+  @CsvSource({"RPUSH list, Memory is full", "Q.PUT jobs, Waiting jobs have used their share"})
+  void aFindingAppearsOnceTheSmallestWriteIsRefused(String write, String finding) {
     server.execute("CONFIG", "SET", "maxmemory", "2mb");
-    String[] puts =
-        Collections.nCopies(500, "Q.PUT jobs " + "x".repeat(100)).toArray(String[]::new);
+    String[] puts = Collections.nCopies(500, write + " " + "x".repeat(100)).toArray(String[]::new);
     try (TestClient producer = new TestClient(server.port())) {
       Await.until("a batch is refused", () -> producer.pipeline(puts).get(0).startsWith("-OOM"));
     }
@@ -96,9 +98,9 @@ class ConsoleOverviewTest {
         "its buffers are free",
         () -> server.execute("INFO", "clients").text().contains("connected_clients:1\r"));
 
-    assertThat(page.post("health", "{}").body()).contains("Memory is full");
+    assertThat(page.post("health", "{}").body()).contains(finding);
     server.execute("CONFIG", "SET", "maxmemory", "4mb");
-    assertThat(page.post("health", "{}").body()).doesNotContain("Memory is");
+    assertThat(page.post("health", "{}").body()).doesNotContain("Memory is", "Waiting jobs");
   }
 
   @Test
