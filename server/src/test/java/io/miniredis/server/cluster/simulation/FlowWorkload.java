@@ -457,6 +457,10 @@ final class FlowWorkload {
     }
     isDraining = true;
     data.knowsLeaders = true;
+    if (hasLittleMemory(simulation)) {
+      data.call(
+          key, "DEL " + key.beside("hog")); // if the clocks have stepped back, it expires late
+    }
     List<SimulatedClient> workers = new ArrayList<>(List.of(worker(orders), worker(pages)));
     if (!hasLittleMemory(simulation) && withholds && simulation.oneIn(6)) {
       Pattern reason = Pattern.compile(" no-worker | blocked-by |state ready .* waits-for ");
