@@ -267,7 +267,7 @@ final class JobGroups {
   // ---- offers
 
   private QueueOrder lineOrder() {
-    return jobs.options().ordersGroups() ? QueueOrder.FIFO : jobs.order();
+    return jobs.options().ordersGroups() ? QueueOrder.FIFO : jobs.ready.order();
   }
 
   private void enqueue(JobMembership member, JobLine line, boolean isNext) {
@@ -330,7 +330,7 @@ final class JobGroups {
       long number = offered.due;
       withdraw(line);
       takeOffer(line, next);
-      jobs.offerBefore(successor, next, number);
+      jobs.ready.offerBefore(successor, next, number);
       return;
     }
     if (!open
@@ -342,7 +342,7 @@ final class JobGroups {
     }
     if (open && line.offered == null && next != null) {
       takeOffer(line, next);
-      jobs.offer(next, next == arrived);
+      jobs.ready.offer(next, next == arrived);
     }
   }
 
@@ -474,7 +474,7 @@ final class JobGroups {
   List<JobGroup> longestWaiting(int count) {
     Set<JobGroup> candidates = new HashSet<>();
     backlog.stream().limit(count).forEach(candidates::add);
-    QueueNode node = jobs.oldestReady();
+    QueueNode node = jobs.ready.oldestReady();
     for (int i = 0; i < count && node instanceof QueueJob job; i++, node = job.after) {
       JobGroup group = job.group();
       if (group != null) {

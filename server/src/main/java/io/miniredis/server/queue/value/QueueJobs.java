@@ -11,10 +11,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The jobs of a queue. Each is in an index by id, and in one list by state: ready jobs in a linked
- * list (FIFO, LIFO) or a heap (priorities), delayed and leased ones in a timer wheel, dead ones in
- * a linked list. Ready jobs that have lost a lease are with the {@link SuspectJobs}, and those that
- * wait for their group with the {@link JobGroups}. {@link StartedJobs} go first.
+ * The jobs of a queue. Each is in an index by id, and in one place by state: with the {@link
+ * ReadyJobs}, in a timer wheel if it is delayed, leased or suspended, or in the list of the dead.
  */
 final class QueueJobs {
   private static final long MAX_INDEX_BYTES = 256; // per job; tables outlast a backlog
@@ -27,20 +25,16 @@ final class QueueJobs {
    */
   private static final int REBUILT_SHARE = 4;
 
-  private final QueueOrder order;
   private JobIndex byId = new JobIndex();
-  private final QueueNode ready = QueueNode.end();
+  final ReadyJobs ready;
   private final Slice idView = new Slice(); // cleared after use, or it would keep a record alive
-  private final @Nullable QueueHeap heap; // in a priority queue
-  private @Nullable StartedJobs started;
-  private QueueNode passed = ready; // up to here, the list has only jobs of flows
   private final QueueNode dead = QueueNode.end();
   private final int[] counts = new int[JobState.values().length];
   private int scheduled;
   private @Nullable TimerWheel wheel; // created with the first timed job
   private @Nullable JobGroups groups; // created with the first
   private @Nullable QueueConsumers consumers; // created with the first
-  private @Nullable SuspectJobs suspects; // created with the first
+
   private QueueOptions options;
   @Nullable QueueFlows flows; // created with the first step or child
   private boolean restoring;
@@ -54,12 +48,7 @@ final class QueueJobs {
 
   QueueJobs(QueueOptions options) {
     this.options = options;
-    this.order = options.order();
-    this.heap = order == QueueOrder.PRIORITY ? new QueueHeap() : null;
-  }
-
-  QueueOrder order() {
-    return order;
+    ready = new ReadyJobs(this, options.order());
   }
 
   QueueOptions options() {
@@ -71,16 +60,11 @@ final class QueueJobs {
     QueueOptions former = options;
     options = changed;
     if (groups != null && flows != null && former.ordersGroups() != changed.ordersGroups()) {
-      started = null;
-      new JobPager(JobState.READY, 0, Long.MAX_VALUE, this::rank).walk(ready, true);
+      ready.rankAll();
     }
     if (groups != null) {
       groups.optionsChanged(former);
     }
-  }
-
-  private long spread() {
-    return Math.min(options.lease(), SuspectJobs.MAX_SPREAD_MILLIS);
   }
 
   /** The groups; null if there has never been one. */
@@ -97,14 +81,12 @@ final class QueueJobs {
 
   /** The heap size, without this object. */
   long bytes() {
-    QueueHeap h = heap;
     TimerWheel w = wheel;
     JobGroups g = groups;
     return byId.bytes()
         + bytes
-        + (h == null ? 0 : h.bytes())
+        + ready.bytes()
         + (w == null ? 0 : w.bytes())
-        + (suspects == null ? 0 : suspects.bytes())
         + (letters == null ? 0 : letters.bytes())
         + guarded.bytes()
         + (flows == null ? 0 : flows.bytes())
@@ -120,7 +102,7 @@ final class QueueJobs {
     }
     long indexes =
         byId.bytes()
-            + (heap == null ? 0 : heap.bytes())
+            + ready.heapBytes()
             + (wheel == null ? 0 : wheel.bytes())
             + (groups == null ? 0 : groups.bytes());
     return waitingBytes + Math.min(indexes, MAX_INDEX_BYTES * waiting);
@@ -158,70 +140,6 @@ final class QueueJobs {
     return byId.nextFree(last);
   }
 
-  /** The next job to take, or null. */
-  @Nullable QueueJob first() {
-    QueueJob first = started == null ? first(ready, heap) : started.before(first(ready, heap));
-    SuspectJobs s = suspects;
-    QueueJob suspect = s == null ? null : first(s.ready, s.heap);
-    if (s == null || suspect == null || !s.admits(suspect, spread())) {
-      return first;
-    }
-    return first == null || comesBefore(suspect, first) ? suspect : first;
-  }
-
-  /** The oldest deliverable job that is not part of a flow, or null. */
-  @Nullable QueueJob firstOutsideFlows() {
-    while (passed.after instanceof QueueJob job) {
-      if (job.flow().number() == 0) {
-        return job;
-      }
-      passed = job;
-    }
-    return null;
-  }
-
-  /**
-   * Returns the job to deliver so that {@code wanted} makes progress: {@code wanted} itself, or the
-   * first job of its ordered group. Returns null if the group is blocked, or the job is a suspected
-   * poison job that must wait.
-   */
-  @Nullable QueueJob deliverableFor(QueueJob wanted) {
-    JobGroup group = wanted.waitsForGroup() ? wanted.group() : null;
-    if (group != null && group.waitsFor(options) != null) {
-      return null;
-    }
-    QueueJob job = group != null && options.ordersGroups() ? group.offered() : wanted;
-    SuspectJobs s = suspects;
-    return job != null && s != null && job.isSuspect() && !s.admits(job, spread()) ? null : job;
-  }
-
-  /**
-   * Whether a ready job overtakes jobs whose flows have not begun. A job of an unordered group does
-   * not: it waits for its group's next turn.
-   */
-  private boolean goesFirst(QueueJob job) {
-    return job.isStarted() && (job.member() == null || options.ordersGroups());
-  }
-
-  private boolean comesBefore(QueueJob job, QueueJob other) {
-    if (job.priority() == other.priority() && (goesFirst(job) || goesFirst(other))) {
-      return goesFirst(job) && (!goesFirst(other) || StartedJobs.overtakes(job, other));
-    }
-    return switch (order) {
-      case FIFO -> job.due < other.due;
-      case LIFO -> job.due > other.due;
-      case PRIORITY -> ((QueueJob.Prioritized) job).comesBefore((QueueJob.Prioritized) other);
-    };
-  }
-
-  private @Nullable QueueJob first(QueueNode end, @Nullable QueueHeap h) {
-    if (h != null) {
-      return h.first();
-    }
-    QueueNode first = order == QueueOrder.FIFO ? end.after : end.before;
-    return first == end ? null : (QueueJob) first;
-  }
-
   /**
    * Visits up to {@code count} jobs in a state, after skipping {@code start} of them. {@link
    * QueueValue#forEach} describes the order.
@@ -234,29 +152,13 @@ final class QueueJobs {
     }
     JobPager page = new JobPager(state, start, length, visitor);
     TimerWheel w = wheel;
-    int max = (int) (start + length);
+
     if (state == JobState.READY) {
-      forEachReady(
-          ready,
-          heap,
-          max,
-          started == null ? page : new JobPager(state, 0, max, started.mergingInto(page)));
-      if (suspects != null) {
-        forEachReady(suspects.ready, suspects.heap, max, page);
-      }
-      waitInGroups(page);
+      ready.forEach((int) (start + length), page);
     } else if (state == JobState.DEAD) {
       page.walk(dead, true);
     } else if (w != null) {
       w.forEach(page);
-    }
-  }
-
-  private void forEachReady(QueueNode end, @Nullable QueueHeap h, int max, JobPager page) {
-    if (h == null) {
-      page.walk(end, order == QueueOrder.FIFO);
-    } else {
-      h.forEach(max, page);
     }
   }
 
@@ -326,30 +228,16 @@ final class QueueJobs {
   }
 
   /**
-   * Passes to {@code page} the ready jobs that still wait inside their groups, and so are not in
-   * the queue's ready list.
-   */
-  private void waitInGroups(JobPager page) {
-    JobGroups g = groups;
-    if (g != null) {
-      g.forEachInLine(page);
-    }
-  }
-
-  /**
    * Passes all jobs to the visitor, state by state, followed by the pauses and throttles of the
    * groups.
    */
   void show(QueueVisitor image) {
     Consumer<QueueJob> visitor = job -> show(job, image);
-    new JobPager(JobState.READY, 0, Long.MAX_VALUE, visitor).walk(ready, true);
-    if (suspects != null) {
-      new JobPager(JobState.READY, 0, Long.MAX_VALUE, visitor).walk(suspects.ready, true);
-    }
+    ready.forEachListed(visitor);
     forEach(JobState.DELAYED, 0, Long.MAX_VALUE, visitor);
     forEach(JobState.LEASED, 0, Long.MAX_VALUE, visitor);
     forEach(JobState.SUSPENDED, 0, Long.MAX_VALUE, visitor);
-    waitInGroups(new JobPager(JobState.READY, 0, Long.MAX_VALUE, visitor));
+    ready.waitInGroups(new JobPager(JobState.READY, 0, Long.MAX_VALUE, visitor));
     forEach(JobState.DEAD, 0, Long.MAX_VALUE, visitor);
     if (groups != null) {
       groups.show(image);
@@ -374,7 +262,9 @@ final class QueueJobs {
   }
 
   private QueueJob create(byte[] record, long priority) {
-    return heap == null ? new QueueJob(record) : new QueueJob.Prioritized(record, priority);
+    return ready.order() != QueueOrder.PRIORITY
+        ? new QueueJob(record)
+        : new QueueJob.Prioritized(record, priority);
   }
 
   private void insert(QueueJob job) {
@@ -407,7 +297,7 @@ final class QueueJobs {
   private void ended(QueueJob job, JobOutcome outcome) {
     countLease(job, false);
     if (job.isSuspect()) {
-      suspects().count(-1);
+      ready.suspects().count(-1);
     }
     counts[job.state.ordinal()]--;
     scheduled(job, false);
@@ -822,8 +712,7 @@ final class QueueJobs {
     if (job.state == JobState.READY) {
       unlink(job);
       isolate(job, isolation);
-      readyList(job).precededBy(job);
-      enlisted(job);
+      ready.restore(job);
     } else {
       isolate(job, isolation);
     }
@@ -836,7 +725,7 @@ final class QueueJobs {
   void isolate(QueueJob job, JobIsolation isolation) {
     if (isolation != job.isolation()) {
       countSuspectLease(job, -1);
-      suspects().count((isolation == JobIsolation.NONE ? 0 : 1) - (job.isSuspect() ? 1 : 0));
+      ready.suspects().count((isolation == JobIsolation.NONE ? 0 : 1) - (job.isSuspect() ? 1 : 0));
       details(job, details -> details.isolation = isolation);
       countSuspectLease(job, 1);
     }
@@ -844,19 +733,8 @@ final class QueueJobs {
 
   private void countSuspectLease(QueueJob job, int change) {
     if (job.state == JobState.LEASED && job.isSuspect()) {
-      suspects().countLease(job, change);
+      ready.suspects().countLease(job, change);
     }
-  }
-
-  boolean hasLeasedSuspects() {
-    return suspects != null && suspects.hasLeases();
-  }
-
-  private SuspectJobs suspects() {
-    if (suspects == null) {
-      suspects = new SuspectJobs(order);
-    }
-    return suspects;
   }
 
   private static Slice name(Slice consumer) {
@@ -979,25 +857,13 @@ final class QueueJobs {
 
   /** Changes a job's steps or parent, and updates the indexes whose order depends on them. */
   void changeFlow(QueueJob job, Consumer<JobDetails> change) {
-    boolean isListed = job.state == JobState.READY && !job.isAlone();
-    JobGroup group = isListed ? job.group() : null;
-    JobLine line = group != null && job.waitsForGroup() ? group.lineOf(job) : null;
-    if (line != null) {
-      line.unrank(job);
-    } else if (isListed) {
-      unrank(job);
-    }
-    unindex(job);
-    details(job, change);
-    index(job);
-    if (line != null) {
-      line.rank(job);
-    } else if (isListed) {
-      rank(job);
-    }
-    if (group != null) {
-      groups().reconsider(group);
-    }
+    ready.reorder(
+        job,
+        () -> {
+          unindex(job);
+          details(job, change);
+          index(job);
+        });
   }
 
   private void index(QueueJob job) {
@@ -1009,18 +875,6 @@ final class QueueJobs {
   private void unindex(QueueJob job) {
     if (flows != null) {
       flows.index().remove(job);
-    }
-  }
-
-  private void rank(QueueJob job) {
-    if (goesFirst(job) && !job.isSuspect()) {
-      started = StartedJobs.with(started, job);
-    }
-  }
-
-  private void unrank(QueueJob job) {
-    if (started != null) {
-      started = started.without(job);
     }
   }
 
@@ -1069,19 +923,7 @@ final class QueueJobs {
     if (member != null) {
       groups().unlink(member);
     }
-    leaveList(job);
-  }
-
-  private void leaveList(QueueJob job) {
-    unrank(job);
-    if (job == passed) {
-      passed = job.before;
-    }
-    QueueHeap h = heapFor(job);
-    if (h != null && job.state == JobState.READY && !((QueueJob.Prioritized) job).isOut()) {
-      h.remove((QueueJob.Prioritized) job);
-    }
-    job.leave();
+    ready.leaveList(job);
   }
 
   /**
@@ -1090,115 +932,13 @@ final class QueueJobs {
    */
   void ready(QueueJob job, long now) {
     state(job, JobState.READY);
-    job.due = (now > 0 ? clock : Math.min(job.putAt(), clock)) * NUMBERS_PER_MILLI;
-    JobMembership member = job.member();
-    if (member == null) {
-      append(job);
-    } else {
-      groups().ready(member, false);
-    }
-  }
-
-  private void append(QueueJob job) {
-    long last =
-        suspects == null ? ready.before.due : Math.max(ready.before.due, suspects.ready.before.due);
-    job.due = Math.max(last + 1, job.due);
-    readyList(job).precededBy(job);
-    enlisted(job);
-  }
-
-  private void prepend(QueueJob job) {
-    QueueJob oldest = oldestReady();
-    job.due = oldest == null ? job.due : oldest.due - 1;
-    readyList(job).after.precededBy(job);
-    passed = job.flow().number() == 0 ? ready : passed;
-    enlisted(job);
-  }
-
-  /**
-   * Adds a group's next job to the ready list, behind those of other groups.
-   *
-   * @param isNew whether the job has just become ready, which puts it on top of a LIFO queue
-   */
-  void offer(QueueJob job, boolean isNew) {
-    if (order == QueueOrder.LIFO && !isNew) {
-      prepend(job);
-    } else {
-      append(job);
-    }
-  }
-
-  /**
-   * Inserts a group's next job into the ready list before the node {@code successor}, in place of a
-   * job that the group has withdrawn.
-   *
-   * @param number the sequence number of the withdrawn job
-   */
-  void offerBefore(QueueNode successor, QueueJob job, long number) {
-    job.due = number;
-    successor.precededBy(job);
-    enlisted(job);
-  }
-
-  private QueueNode readyList(QueueJob job) {
-    return job.isSuspect() ? suspects().ready : ready;
-  }
-
-  private @Nullable QueueHeap heapFor(QueueJob job) {
-    return job.isSuspect() ? suspects().heap : heap;
-  }
-
-  /**
-   * Returns the job that has been ready longest, ignoring those that still wait inside their
-   * groups; null if there is none.
-   */
-  @Nullable QueueJob oldestReady() {
-    QueueJob first = ready.after instanceof QueueJob job ? job : null;
-    return suspects != null
-            && suspects.ready.after instanceof QueueJob suspect
-            && (first == null || suspect.due < first.due)
-        ? suspect
-        : first;
+    ready.add(job, now > 0 ? clock : Math.min(job.putAt(), clock));
   }
 
   /** Adds a job to the ready ones as the next to be taken, among those of its priority. */
   void readyFirst(QueueJob job) {
     state(job, JobState.READY);
-    job.due = Math.min(job.putAt(), clock) * NUMBERS_PER_MILLI;
-    JobMembership member = job.member();
-    if (member != null) {
-      groups().ready(member, groups().hasTurn(member));
-      if (job.waitsForGroup()) {
-        return;
-      }
-      leaveList(job);
-    }
-    if (order == QueueOrder.LIFO) {
-      append(job);
-    } else {
-      prepend(job);
-    }
-  }
-
-  /**
-   * Indexes a job that was just added to a ready list: in the priority heap if there is one, and in
-   * {@code StartedJobs} if it continues a flow.
-   */
-  private void enlisted(QueueJob job) {
-    rank(job);
-    QueueHeap h = heapFor(job);
-    if (h != null) {
-      h.add((QueueJob.Prioritized) job);
-    }
-  }
-
-  /** The tick at which the longest-waiting job became ready; Long.MAX_VALUE if none is ready. */
-  long readySince() {
-    QueueJob inLine = groups == null ? null : groups.oldestInLine();
-    long first = inLine == null ? Long.MAX_VALUE : inLine.due;
-    QueueJob oldest = oldestReady();
-    first = oldest == null ? first : Math.min(first, oldest.due);
-    return first == Long.MAX_VALUE ? first : first / NUMBERS_PER_MILLI;
+    ready.addFirst(job, Math.min(job.putAt(), clock));
   }
 
   /**
@@ -1266,12 +1006,10 @@ final class QueueJobs {
   void restore(QueueJob job, JobState state, long due) {
     state(job, state);
     job.due = due;
-    if (job.isTimed()) {
-      return;
-    }
-    (state == JobState.READY ? ready : dead).precededBy(job);
     if (state == JobState.READY) {
-      enlisted(job);
+      ready.restore(job);
+    } else if (state == JobState.DEAD) {
+      dead.precededBy(job);
     }
   }
 
@@ -1284,9 +1022,7 @@ final class QueueJobs {
   void sort() {
     ready.sort();
     dead.sort();
-    if (suspects != null) {
-      suspects.ready.sort();
-    }
+
     JobGroups g = groups;
     if (g != null) {
       g.sort();
@@ -1350,25 +1086,7 @@ final class QueueJobs {
    */
   long nextDue() {
     TimerWheel w = wheel;
-    return Math.min(w == null ? Long.MAX_VALUE : w.next(), endOfSpacing());
-  }
-
-  private long endOfSpacing() {
-    SuspectJobs s = suspects;
-    QueueJob suspect = s == null ? null : first(s.ready, s.heap);
-    return s == null || suspect == null ? Long.MAX_VALUE : s.nextDue(suspect, spread());
-  }
-
-  /**
-   * Ends the gap between two deliveries of {@link SuspectJobs} if it has elapsed, and returns
-   * whether it has.
-   */
-  boolean endSpacing(long now) {
-    boolean ends = endOfSpacing() <= now;
-    if (ends) {
-      suspects().endSpacing();
-    }
-    return ends;
+    return Math.min(w == null ? Long.MAX_VALUE : w.next(), ready.endOfSpacing());
   }
 
   /**

@@ -175,8 +175,8 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
    * that job is a dead letter, which is not expected to have a worker.
    */
   public long readySince() {
-    QueueJob oldest = jobs.oldestReady();
-    return oldest != null && oldest.origin() != null ? Long.MAX_VALUE : jobs.readySince();
+    QueueJob oldest = jobs.ready.oldestReady();
+    return oldest != null && oldest.origin() != null ? Long.MAX_VALUE : jobs.ready.readySince();
   }
 
   /** The number of ready and delayed jobs. */
@@ -270,12 +270,12 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
     } else if (first() != null) {
       return WaitReason.MEMORY;
     }
-    return jobs.oldestReady() == null ? WaitReason.GROUP : WaitReason.ISOLATION;
+    return jobs.ready.oldestReady() == null ? WaitReason.GROUP : WaitReason.ISOLATION;
   }
 
   /** The next job to take, or else the oldest that is held back; null if no job is ready. */
   public @Nullable QueueJob firstReady() {
-    QueueJob first = first() == null ? jobs.oldestReady() : first();
+    QueueJob first = first() == null ? jobs.ready.oldestReady() : first();
     JobGroups groups = jobs.groupsIfAny();
     return first != null || groups == null ? first : groups.oldestInLine();
   }
@@ -522,12 +522,12 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
 
   /** The next job to take, or null; also while the queue is paused. */
   public @Nullable QueueJob first() {
-    return jobs.first();
+    return jobs.ready.first();
   }
 
   /** The oldest ready job that is in no flow, and does not wait for its group; or null. */
   public @Nullable QueueJob firstOutsideFlows() {
-    return jobs.firstOutsideFlows();
+    return jobs.ready.firstOutsideFlows();
   }
 
   /**
@@ -535,7 +535,7 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
    * itself, or its predecessor in an ordered group. Null if its group or its isolation blocks it.
    */
   public @Nullable QueueJob deliverableFor(QueueJob job) {
-    return jobs.deliverableFor(job);
+    return jobs.ready.deliverableFor(job);
   }
 
   /**
@@ -754,7 +754,7 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
    * whether it has.
    */
   public boolean endSpacing(long now) {
-    return jobs.endSpacing(now);
+    return jobs.ready.endSpacing(now);
   }
 
   /**
@@ -990,7 +990,7 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
     return lease >= WORKER_WAIT_MILLIS
         && (attempts == 0 || job.deliveries() + 2 < attempts)
         && !job.isSuspect()
-        && !jobs.hasLeasedSuspects()
+        && !jobs.ready.hasLeasedSuspects()
         && options.value(QueueOption.MAXLEASED) == 0
         && options.value(QueueOption.RATE) == 0
         && (job.group() == null || options.value(QueueOption.GROUPRATE) == 0)
