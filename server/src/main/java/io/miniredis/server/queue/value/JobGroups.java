@@ -223,7 +223,7 @@ final class JobGroups {
       move(member, Place.OFFERED);
       account(group);
     } else {
-      jobs.unlink(member.job);
+      jobs.lifecycle.unlink(member.job);
       ready(member, false);
     }
   }
@@ -253,9 +253,9 @@ final class JobGroups {
    * Changes the priority of a ready job that waits inside its group. In an ordered group it keeps
    * its position.
    */
-  void prioritize(JobMembership member, QueueJob.Prioritized job, long priority) {
+  void prioritize(JobMembership member, Runnable change) {
     JobGroup group = member.group;
-    group.lineOf(job).prioritize(job, priority);
+    group.lineOf(member.job).prioritize(member.job, change);
     settle(group, null);
   }
 
@@ -279,7 +279,7 @@ final class JobGroups {
     QueueJob offered = line.offered;
     JobMembership member = offered == null ? null : offered.member();
     if (member != null) {
-      jobs.unlink(member.job);
+      jobs.lifecycle.unlink(member.job);
       enqueue(member, line, true);
     }
   }
@@ -347,7 +347,7 @@ final class JobGroups {
   }
 
   private void takeOffer(JobLine line, QueueJob job) {
-    jobs.beforeChange(job);
+    jobs.lifecycle.beforeChange(job);
     line.remove(job);
     line.offered = job;
     move(Objects.requireNonNull(job.member()), Place.OFFERED);
@@ -544,7 +544,7 @@ final class JobGroups {
       line.offered = job;
       move(member, Place.OFFERED);
     } else {
-      jobs.unlink(job);
+      jobs.lifecycle.unlink(job);
       line.restore(job);
       move(member, Place.IN_LINE);
     }

@@ -89,10 +89,10 @@ final class JobLine extends QueueNode {
   }
 
   /** Changes the priority of a job, which keeps its position in the list. */
-  void prioritize(QueueJob.Prioritized job, long priority) {
+  void prioritize(QueueJob job, Runnable change) {
     QueueNode successor = job.after;
     remove(job);
-    job.priority = priority;
+    change.run();
     insert(job, successor);
   }
 

@@ -119,7 +119,7 @@ final class QueueBuilder implements QueueVisitor {
     if (leased == null || leased.state != JobState.LEASED || leased.successor() != null) {
       throw new IllegalArgumentException("duplicate job id " + id);
     }
-    last = queue.jobs().succeed(leased, record, priority, due);
+    last = queue.jobs().lifecycle.succeed(leased, record, priority, due);
   }
 
   private void add(
@@ -131,14 +131,13 @@ final class QueueBuilder implements QueueVisitor {
       long due,
       byte @Nullable [] error) {
     QueueJobs jobs = queue.jobs();
-    QueueJob job = jobs.add(record, priority);
+    QueueJob job = jobs.lifecycle.add(record, priority);
     last = job;
-    job.deliveries = deliveries;
-    job.delivery = delivery;
+    jobs.lifecycle.restoreDeliveries(job, deliveries, delivery);
     if (error != null) {
-      jobs.error(job, error);
+      jobs.lifecycle.attributes.error(job, error);
     }
-    jobs.restore(job, state, due);
+    jobs.lifecycle.restore(job, state, due);
     if (unordered && job.isTimed()) {
       timed.add(job);
     } else if (job.isTimed()) {
@@ -157,7 +156,7 @@ final class QueueBuilder implements QueueVisitor {
     if (job == null) {
       throw new IllegalArgumentException("an attribute precedes the jobs");
     }
-    queue.jobs().attribute(job, attribute, value);
+    queue.jobs().lifecycle.attributes.attribute(job, attribute, value);
   }
 
   /**

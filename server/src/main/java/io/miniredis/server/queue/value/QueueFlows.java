@@ -257,7 +257,7 @@ public final class QueueFlows {
           begin(job);
           flow.deferred = gather;
         });
-    jobs.suspend(job, nextTimer(job, now + CHECK_MILLIS), now);
+    jobs.lifecycle.suspend(job, nextTimer(job, now + CHECK_MILLIS), now);
   }
 
   /**
@@ -268,12 +268,13 @@ public final class QueueFlows {
    */
   void prolong(QueueJob job, long deadline, long finished) {
     DeferredGather gather = Objects.requireNonNull(job.flow().deferred);
-    jobs.details(job, details -> details.flow.deferred = gather.until(deadline, finished));
+    jobs.lifecycle.details(
+        job, details -> details.flow.deferred = gather.until(deadline, finished));
   }
 
   private void waitIn(QueueJob job, JobStep step, long at, long now) {
     put(job, step);
-    jobs.suspend(job, nextTimer(job, now + CHECK_MILLIS), now);
+    jobs.lifecycle.suspend(job, nextTimer(job, now + CHECK_MILLIS), now);
     if (!job.flow().isWaiting()) {
       ready(job, at);
     }
@@ -310,9 +311,9 @@ public final class QueueFlows {
   }
 
   private void ready(QueueJob job, long at) {
-    jobs.unlink(job);
+    jobs.lifecycle.unlink(job);
     jobs.clock = at;
-    jobs.ready(job, at);
+    jobs.lifecycle.ready(job, at);
   }
 
   /** The parent whose open gather has this {@linkplain JobChildren#token token}, or null. */
@@ -331,7 +332,7 @@ public final class QueueFlows {
           step.ended = at - parent.putAt();
         };
     this.index.recount(
-        parent, () -> jobs.details(parent, details -> details.flow.changeLast(change)));
+        parent, () -> jobs.lifecycle.details(parent, details -> details.flow.changeLast(change)));
     boolean wakes = waited && !parent.flow().awaitsChildren();
     if (wakes) {
       ready(parent, at);
@@ -359,7 +360,7 @@ public final class QueueFlows {
    */
   void rewind(QueueJob job, Slice from) {
     change(job, flow -> flow.rewind(from));
-    job.delivery = 0;
+    jobs.lifecycle.endDelivery(job);
   }
 
   /** Lets a job start over, without its steps. Its unfinished children are cancelled. */
@@ -399,7 +400,7 @@ public final class QueueFlows {
 
   private void change(QueueJob job, Consumer<JobFlow> change) {
     JobChildren before = job.flow().open();
-    jobs.changeFlow(job, details -> change.accept(flowOf(details)));
+    jobs.lifecycle.changeFlow(job, details -> change.accept(flowOf(details)));
     JobChildren open = job.flow().open();
     if (before != null && before != open) {
       parents.remove(before.token(), job);
@@ -429,7 +430,7 @@ public final class QueueFlows {
 
   /** Makes a job the child of another. */
   void adopt(QueueJob child, JobParent parent, int index) {
-    jobs.changeFlow(
+    jobs.lifecycle.changeFlow(
         child,
         details -> {
           JobFlow flow = flowOf(details);

@@ -11,9 +11,8 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A job of a queue. Its id, put time and payload are packed into one byte array, its record. Call
- * {@link QueueJobs#beforeChange} before changing any field, so that a running snapshot stays
- * consistent.
+ * A job of a queue. Its id, put time and payload are packed into one byte array, its record. Only
+ * {@link JobLifecycle} changes it.
  */
 public class QueueJob extends QueueNode {
   private static final int HEAD = Long.BYTES;
@@ -173,11 +172,6 @@ public class QueueJob extends QueueNode {
   /** The tick of the last delivery, which is encoded in the delivery number. */
   public final long deliveredAt() {
     return delivery / DELIVERIES_PER_MILLI;
-  }
-
-  /** Adds {@code change} to the delivery count, clamped between 0 and {@code Integer.MAX_VALUE}. */
-  final void countDeliveries(int change) {
-    deliveries = Math.clamp((long) deliveries + change, 0, Integer.MAX_VALUE);
   }
 
   /**

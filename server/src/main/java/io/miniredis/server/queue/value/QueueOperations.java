@@ -35,8 +35,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>The result must depend only on the queue and the logged arguments. The parameter {@code
  *       now} is each server's own tick: pass it on to the timer wheel, but never compute a due time
  *       from it, or store it. If a job becomes ready or dead, get it from {@code loggedNow}.
- *   <li>Call {@code jobs.beforeChange(job)} before you set a field of a job, so that a running
- *       snapshot saves the job first. Leaving a list includes that.
+ *   <li>Change a job only in {@link JobLifecycle}, which lets a running snapshot save it first.
  *   <li>New state must be saved. Make it a {@link JobAttribute} of a job or a {@link QueueEntry} of
  *       the queue, pass it to the visitor in {@code show} and {@code walk}, and restore it in
  *       {@code QueueJobs.attribute} or {@code QueueBuilder.entry}. If it contains a tick, shift
@@ -178,7 +177,7 @@ public final class QueueOperations {
 
     public void apply(Call call, QueueValue queue, QueueJob job, long due, long priority) {
       check(job, Jobs.WAITING);
-      queue.jobs.move(job, priority, due, loggedNow(call, 1, queue));
+      queue.jobs.lifecycle.move(job, priority, due, loggedNow(call, 1, queue));
       begin(call, 1).id(job).number(due).number(priority).end();
     }
 

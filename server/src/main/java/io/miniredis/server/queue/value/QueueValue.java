@@ -55,7 +55,7 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
   public static final ModuleType MODULE_TYPE =
       new ModuleType(QueueFormat.MODULE, QueueDecoder::read);
 
-  private static final int OBJECT_BYTES = 576; // including options, counters and slices
+  private static final int OBJECT_BYTES = 640; // including options, counters and slices
 
   /** The longest time for which a worker keeps a job that it has not started. */
   private static final long WORKER_WAIT_MILLIS = 1000;
@@ -342,9 +342,7 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
 
   /** Delays a job that its consumer has released with a delay. It keeps its turn in its group. */
   void postpone(QueueJob job, long until, long now) {
-    jobs.unlink(job);
-    job.throttled = true;
-    jobs.timed(job, JobState.DELAYED, until, now);
+    jobs.lifecycle.postpone(job, until, now);
   }
 
   RateLimits rates() {
@@ -543,9 +541,7 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
    * Returns whether the mark changed. The caller must clear its marks.
    */
   public boolean mark(QueueJob job, boolean on) {
-    boolean changes = job.marked != on;
-    job.marked = on;
-    return changes;
+    return JobLifecycle.mark(job, on);
   }
 
   /** The next job to take, which must exist. */
@@ -762,7 +758,7 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
    * due}. Does nothing if it is already in a list.
    */
   public void reschedule(QueueNode node, long due, long now) {
-    jobs.reschedule(node, due, now);
+    jobs.lifecycle.reschedule(node, due, now);
   }
 
   private long nextIdleCheck() {
@@ -813,26 +809,27 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
       QueueJob former = old.successor();
       totals.put += former == null ? 1 : 0;
       long putAt = former == null ? millis : former.putAt();
-      return jobs.succeed(
+      return jobs.lifecycle.succeed(
           old, QueueJob.record(old.id(new Slice()), payload, putAt, jobs.recycler), priority, due);
     }
     if (old != null && old.state != JobState.DEAD) {
-      jobs.clearPutOptions(old);
+      jobs.lifecycle.attributes.clearPutOptions(old);
       replace(old, payload, priority, due, now);
       return old;
     }
     Slice heldGroup = old != null && holdsGroupIfDead(old) ? old.group(new Slice()) : null;
     if (old != null) {
-      jobs.remove(old, JobOutcome.DISCARDED);
+      jobs.lifecycle.remove(old, JobOutcome.DISCARDED);
     }
     Slice free = id == null ? nextId() : id;
     history.forget(free); // of an earlier job
     totals.put++;
-    QueueJob job = jobs.add(QueueJob.record(free, payload, millis, jobs.recycler), priority);
+    QueueJob job =
+        jobs.lifecycle.add(QueueJob.record(free, payload, millis, jobs.recycler), priority);
     if (heldGroup != null) {
-      jobs.inheritTurn(job, heldGroup);
+      jobs.lifecycle.attributes.inheritTurn(job, heldGroup);
     }
-    jobs.placeInTurn(job, due, now);
+    jobs.lifecycle.placeInTurn(job, due, now);
     return job;
   }
 
@@ -844,7 +841,7 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
    * @param due the tick at which the job becomes ready; 0 for at once
    */
   void replace(QueueJob job, Slice payload, long priority, long due, long now) {
-    jobs.replace(job, payload, priority, due, now);
+    jobs.lifecycle.replace(job, payload, priority, due, now);
   }
 
   /**
@@ -852,7 +849,7 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
    * longer acknowledge it.
    */
   void payload(QueueJob job, Slice payload) {
-    jobs.payload(job, payload);
+    jobs.lifecycle.payload(job, payload);
   }
 
   @Override
@@ -903,11 +900,7 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
    * @param tick the time of the delivery, rounded up to a millisecond
    */
   void deliver(QueueJob job, QueueConsumer consumer, long tick) {
-    jobs.beforeChange(job);
-    job.consumer = consumer;
-    if (job.progress().reports() > 0) {
-      jobs.progress(job, job.progress().next(0, ""));
-    }
+    jobs.lifecycle.deliver(job, consumer);
     if (options.value(QueueOption.RATE) > 0 || options.value(QueueOption.GROUPRATE) > 0) {
       rates().count(options, job, tick);
     }
@@ -915,12 +908,9 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
 
   /** Leases a ready job until a time, with a number from {@link #nextDelivery}. */
   void lease(QueueJob job, long delivery, long until, long now) {
-    jobs.unlink(job);
     lastDelivery = delivery;
-    job.delivery = delivery;
-    job.countDeliveries(1);
     totals.delivered++;
-    jobs.timed(job, JobState.LEASED, until, now);
+    jobs.lifecycle.lease(job, delivery, until, now);
     if (job.flow().failed != null && job.origin() == null) {
       flows().forgetFailure(job);
     }
@@ -933,23 +923,16 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
   void resume(QueueJob job, long now) {
     if (job.state != JobState.LEASED) {
       totals.expired--;
-      List<JobAttempt> attempts = job.attempts();
-      jobs.attempts(job, attempts.subList(0, Math.max(0, attempts.size() - 1)));
       totals.dead -= job.state == JobState.DEAD ? 1 : 0;
-      extend(job, now, now);
-      jobs.isolate(job, JobIsolation.NONE); // its consumer lives
-      job.deliveries = Math.max(1, job.deliveries); // Q.RETRY may have reset them
+      jobs.lifecycle.resume(job, now);
     }
   }
 
   /** Delivers a ready job without a lease: it is removed, and counts as done at once. */
   void take(QueueJob job) {
-    jobs.beforeChange(job);
-    job.delivery = 0;
-    job.countDeliveries(1);
     totals.delivered++;
     totals.done++;
-    jobs.remove(job, JobOutcome.DONE);
+    jobs.lifecycle.take(job);
   }
 
   /**
@@ -1063,14 +1046,13 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
 
   /** Changes the end of a job's lease. */
   void extend(QueueJob job, long until, long now) {
-    jobs.unlink(job);
-    jobs.timed(job, JobState.LEASED, until, now);
+    jobs.lifecycle.extend(job, until, now);
   }
 
   /** Completes a leased job. Its result goes into the report to its parent. */
   void done(QueueJob job, @Nullable Slice result) {
     totals.done++;
-    jobs.remove(job, JobOutcome.DONE);
+    jobs.lifecycle.remove(job, JobOutcome.DONE);
     if (result != null && job.hasFlow()) {
       flows().result(job, result);
     }
@@ -1146,12 +1128,12 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
   void failedAttempt(QueueJob job, long now, Slice error) {
     List<JobAttempt> attempts = job.attempts();
     attempts.add(JobAttempt.failed(job, now, error));
-    jobs.attempts(job, attempts);
+    jobs.lifecycle.attributes.attempts(job, attempts);
   }
 
   /** Sets the progress of a job. */
   void progress(QueueJob job, int percent, Slice message) {
-    jobs.progress(job, job.progress().next(percent, message.toString()));
+    jobs.lifecycle.attributes.progress(job, job.progress().next(percent, message.toString()));
   }
 
   /**
@@ -1160,15 +1142,11 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
    */
   void fail(QueueJob job, boolean leaseEnded) {
     totals.countFailure(leaseEnded);
-    if (jobs.guarded.contains(job)) {
-      jobs.beforeChange(job);
-      jobs.guarded.remove(job);
-    }
-    jobs.clearExpiry(job);
-    jobs.isolate(job, leaseEnded ? isolationAfterLoss(job) : JobIsolation.NONE);
+    jobs.lifecycle.guard(job, false);
+    jobs.lifecycle.attributes.clearExpiry(job);
+    jobs.lifecycle.isolate(job, leaseEnded ? isolationAfterLoss(job) : JobIsolation.NONE);
     if (!leaseEnded) {
-      jobs.beforeChange(job);
-      job.delivery = 0;
+      jobs.lifecycle.endDelivery(job);
     }
   }
 
@@ -1182,7 +1160,7 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
 
   /** Sets the message of a job's last failure; null if there is none. */
   void error(QueueJob job, byte @Nullable [] error) {
-    jobs.error(job, error);
+    jobs.lifecycle.attributes.error(job, error);
   }
 
   /**
@@ -1191,7 +1169,7 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
    * @throws IllegalArgumentException if the value is invalid
    */
   void attribute(QueueJob job, JobAttribute attribute, Slice value) {
-    jobs.attribute(job, attribute, value);
+    jobs.lifecycle.attributes.attribute(job, attribute, value);
     letterCheck = attribute == JobAttribute.ORIGIN ? 0 : letterCheck;
   }
 
@@ -1209,9 +1187,9 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
    */
   void delay(QueueJob job, long readyAt, long now) {
     if (!drops(job)) {
-      long due = Math.max(readyAt, jobs.absorbSuccessor(job));
-      jobs.unlink(job);
-      jobs.place(job, due, now);
+      long due = Math.max(readyAt, jobs.lifecycle.absorbSuccessor(job));
+      jobs.lifecycle.unlink(job);
+      jobs.lifecycle.place(job, due, now);
     }
   }
 
@@ -1223,9 +1201,9 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
     QueueJob successor = job.successor();
     if (emptied) {
       totals.done++;
-      jobs.remove(job, JobOutcome.CANCELLED);
+      jobs.lifecycle.remove(job, JobOutcome.CANCELLED);
     } else if (successor != null && successor.resets) {
-      jobs.remove(job, JobOutcome.CANCELLED);
+      jobs.lifecycle.remove(job, JobOutcome.CANCELLED);
     }
     return job.ended;
   }
@@ -1235,17 +1213,15 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
    * not run again is {@linkplain #drops removed} instead.
    */
   void release(QueueJob job) {
-    jobs.beforeChange(job);
-    job.delivery = 0;
-    job.countDeliveries(-1);
+    jobs.lifecycle.undoDelivery(job);
     totals.delivered--;
     if (drops(job)) {
       return;
     }
-    long due = jobs.absorbSuccessor(job);
+    long due = jobs.lifecycle.absorbSuccessor(job);
     if (due == 0) {
-      jobs.unlink(job);
-      jobs.readyFirst(job);
+      jobs.lifecycle.unlink(job);
+      jobs.lifecycle.readyFirst(job);
     } else {
       postpone(job, due, 0);
     }
@@ -1266,12 +1242,13 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
       return null; // a new job with this id was put meanwhile
     }
     history.forgetFinished(id);
-    QueueJob job = jobs.add(QueueJob.record(id, payload, millis, jobs.recycler), priority);
-    job.deliveries = deliveries;
+    QueueJob job =
+        jobs.lifecycle.add(QueueJob.record(id, payload, millis, jobs.recycler), priority);
+    jobs.lifecycle.restoreDeliveries(job, deliveries, 0);
     if (!group.isEmpty()) {
-      jobs.inheritTurn(job, group);
+      jobs.lifecycle.attributes.inheritTurn(job, group);
     }
-    jobs.readyFirst(job);
+    jobs.lifecycle.readyFirst(job);
     return job;
   }
 
@@ -1283,27 +1260,27 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
     totals.dead++;
     QueueJob successor = job.successor();
     if (successor == null) {
-      jobs.unlink(job);
-      jobs.dead(job);
+      jobs.lifecycle.unlink(job);
+      jobs.lifecycle.dead(job);
       return;
     }
     Slice heldGroup = holdsGroupIfDead(job) ? job.group(new Slice()) : null;
     if (heldGroup != null) {
-      jobs.beforeChange(job);
-      jobs.inheritTurn(successor, heldGroup);
+      jobs.lifecycle.beforeChange(job);
+      jobs.lifecycle.attributes.inheritTurn(successor, heldGroup);
     }
-    jobs.remove(job, JobOutcome.DISCARDED);
+    jobs.lifecycle.remove(job, JobOutcome.DISCARDED);
   }
 
   /** Removes a dead letter that goes back to the queue that it comes from. */
   void sendBack(QueueJob letter) {
     forgetId(letter);
-    jobs.remove(letter, JobOutcome.MOVED);
+    jobs.lifecycle.remove(letter, JobOutcome.MOVED);
   }
 
   /** Gives a dead job the next free number as its id. */
   void renumber(QueueJob job) {
-    jobs.rename(job, nextId());
+    jobs.lifecycle.rename(job, nextId());
   }
 
   /** Removes a dead job that moves to the dead-letter queue, and frees its id. */
@@ -1316,7 +1293,7 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
   void removeDeadKeepingId(QueueJob job) {
     letterCheck = 0;
     totals.dead++;
-    jobs.remove(job, JobOutcome.MOVED);
+    jobs.lifecycle.remove(job, JobOutcome.MOVED);
   }
 
   /**
@@ -1324,9 +1301,9 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
    * id.
    */
   void cancel(QueueJob job) {
-    jobs.dropSuccessor(job);
+    jobs.lifecycle.dropSuccessor(job);
     forgetId(job);
-    jobs.remove(job, JobOutcome.CANCELLED);
+    jobs.lifecycle.remove(job, JobOutcome.CANCELLED);
   }
 
   /** Removes a job's id from deduplication, unless a successor still uses it. */
@@ -1347,7 +1324,7 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
     if (leased == null || leased == job) {
       cancel(job);
     } else {
-      jobs.dropSuccessor(leased);
+      jobs.lifecycle.dropSuccessor(leased);
     }
   }
 
@@ -1359,14 +1336,7 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
 
   /** Makes a dead or delayed job ready. The deliveries of a dead one are reset. */
   void retry(QueueJob job, long now) {
-    jobs.unlink(job);
-    if (job.state == JobState.DEAD) {
-      job.deliveries = 0;
-      if (job.hasFlow()) {
-        flows().retry(job);
-      }
-    }
-    jobs.ready(job, now);
+    jobs.lifecycle.retry(job, now);
   }
 
   /**
@@ -1381,7 +1351,7 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
     repeats.clear();
     if (immediately) {
       emptied = true;
-      jobs.forEach(JobState.LEASED, 0, Long.MAX_VALUE, jobs::dropSuccessor);
+      jobs.forEach(JobState.LEASED, 0, Long.MAX_VALUE, jobs.lifecycle::dropSuccessor);
       totals.done += purge(JobState.READY, null, visitor) + purge(JobState.DELAYED, null, visitor);
       totals.done += purge(JobState.SUSPENDED, null, visitor);
     }
@@ -1399,12 +1369,13 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
           forgetId(job);
           visitor.accept(job);
         };
-    int successors = jobs.purgeSuccessors(state, group);
+    JobPurge purge = new JobPurge(jobs);
+    int successors = purge.purgeSuccessors(state, group);
     if (group == null) {
-      return successors + jobs.purge(state, removed);
+      return successors + purge.purge(state, removed);
     }
     JobGroup found = group(group);
-    return successors + (found == null ? 0 : jobs.purge(state, found, removed));
+    return successors + (found == null ? 0 : purge.purge(state, found, removed));
   }
 
   // ---- the whole queue
