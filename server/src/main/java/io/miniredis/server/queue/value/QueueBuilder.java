@@ -8,7 +8,7 @@ import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Builds a queue from the output of {@link QueueValue#show}. */
+/** Builds a queue from the output of {@link QueueImage#show}. */
 final class QueueBuilder implements QueueVisitor {
   private static final long NOW = 0; // before any time in the input
 
@@ -34,25 +34,22 @@ final class QueueBuilder implements QueueVisitor {
    *
    * @param expected the number of jobs with client-chosen ids for which to reserve capacity
    */
-  private QueueBuilder(int expected) {
+  QueueBuilder(int expected) {
     this.expected = expected;
-  }
-
-  /** Returns a deep copy of a queue. */
-  static QueueValue copy(QueueValue original) {
-    QueueBuilder copy = new QueueBuilder(original.jobs().named());
-    original.show(copy);
-    copy.queue.jobs().endRestore();
-    return copy.queue;
   }
 
   /** Returns the queue. The builder must not be used afterwards. */
   QueueValue build() {
-    queue.sort();
+    queue.image().sort();
     if (unordered) {
       timed.sort(BY_TIME);
       timed.forEach(job -> queue.jobs().timed(job, job.due, NOW));
     }
+    return buildInOrder();
+  }
+
+  /** As {@link #build}, for an image that was in order. */
+  QueueValue buildInOrder() {
     queue.jobs().endRestore();
     return queue;
   }

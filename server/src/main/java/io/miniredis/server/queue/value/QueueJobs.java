@@ -2,10 +2,7 @@ package io.miniredis.server.queue.value;
 
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.table.Recycler;
-import io.miniredis.server.value.table.TableSnapshotIterator;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -187,64 +184,6 @@ final class QueueJobs {
       LetterIndex counted = letters == null ? new LetterIndex() : letters;
       counted.count(job, origin, change);
       letters = counted.total() == 0 ? null : counted;
-    }
-  }
-
-  /** Starts an incremental iteration over all jobs, in no order. */
-  List<TableSnapshotIterator> walk(QueueVisitor image) {
-    List<TableSnapshotIterator> tables = new ArrayList<>(byId.walk(job -> show(job, image)));
-    if (groups != null) {
-      tables.add(groups.walk(image));
-    }
-    return tables;
-  }
-
-  void moved() {
-    byId.moved();
-    if (groups != null) {
-      groups.moved();
-    }
-  }
-
-  private void show(QueueJob job, QueueVisitor image) {
-    image.job(job);
-    QueueConsumer consumer = job.consumer;
-    if (consumer != null && job.isHeld()) {
-      image.attribute(JobAttribute.CONSUMER, consumer.name());
-    }
-    if (job.throttled) {
-      image.attribute(JobAttribute.THROTTLED, new Slice());
-    }
-    if (job.resets) {
-      image.attribute(JobAttribute.RESET, new Slice());
-    }
-    if (guarded.contains(job)) {
-      image.attribute(JobAttribute.GUARDED, new Slice());
-    }
-    JobDetails details = job.details;
-    if (details != null) {
-      details.show(job, image);
-      QueueJob next = details.successor;
-      if (next != null) {
-        show(next, image);
-      }
-    }
-  }
-
-  /**
-   * Passes all jobs to the visitor, state by state, followed by the pauses and throttles of the
-   * groups.
-   */
-  void show(QueueVisitor image) {
-    Consumer<QueueJob> visitor = job -> show(job, image);
-    ready.forEachListed(visitor);
-    forEach(JobState.DELAYED, 0, Long.MAX_VALUE, visitor);
-    forEach(JobState.LEASED, 0, Long.MAX_VALUE, visitor);
-    forEach(JobState.SUSPENDED, 0, Long.MAX_VALUE, visitor);
-    ready.waitInGroups(new JobPager(JobState.READY, 0, Long.MAX_VALUE, visitor));
-    forEach(JobState.DEAD, 0, Long.MAX_VALUE, visitor);
-    if (groups != null) {
-      groups.show(image);
     }
   }
 

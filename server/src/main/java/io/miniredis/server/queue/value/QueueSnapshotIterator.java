@@ -3,9 +3,7 @@ package io.miniredis.server.queue.value;
 import io.miniredis.server.value.table.CopyOnWriteMark;
 import io.miniredis.server.value.table.SnapshotIterator;
 import io.miniredis.server.value.table.TableSnapshotIterator;
-import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Iterates over the jobs, ids, results and repeating jobs of a queue for a snapshot, one table
@@ -13,24 +11,6 @@ import org.jspecify.annotations.Nullable;
  */
 record QueueSnapshotIterator(List<TableSnapshotIterator> tables, QueueVisitor image)
     implements SnapshotIterator {
-  static QueueSnapshotIterator of(
-      QueueJobs jobs,
-      JobHistory history,
-      RepeatingJobRegistry repeats,
-      @Nullable RateLimits rates,
-      QueueVisitor image) {
-    List<TableSnapshotIterator> tables = new ArrayList<>(jobs.walk(image));
-    tables.addAll(history.walk(image));
-    TableSnapshotIterator repeating = repeats.walk(image);
-    if (repeating != null) {
-      tables.add(repeating);
-    }
-    if (rates != null) {
-      tables.add(rates.walk(image));
-    }
-    return new QueueSnapshotIterator(tables, image);
-  }
-
   @Override
   public boolean advance(int groups) {
     for (TableSnapshotIterator table : tables) {

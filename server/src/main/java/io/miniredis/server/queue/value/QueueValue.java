@@ -68,7 +68,7 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
   final QueueStats totals;
   JobHistory history = new JobHistory();
   RepeatingJobRegistry repeats;
-  private @Nullable RateLimits rates; // created with the first counted delivery
+  @Nullable RateLimits rates; // created with the first counted delivery
   private long lastId;
   private long inheritedId; // the highest of the queues that this server has deleted before
   private long lastDelivery;
@@ -1445,12 +1445,12 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
 
   @Override
   public void write(ModuleOutput out) {
-    show(new QueueEncoder(out, () -> {}));
+    image().save(out);
   }
 
   @Override
   public SnapshotIterator writeInSteps(ModuleOutput out, Runnable atEnd) {
-    return walk(new QueueEncoder(out, atEnd));
+    return image().saveInSteps(out, atEnd);
   }
 
   @Override
@@ -1462,12 +1462,21 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
 
   @Override
   public void hash(Hasher out, long seed) {
-    show(new QueueHasher(out, seed));
+    image().hash(out, seed);
   }
 
   @Override
   public SnapshotIterator hashInSteps(Hasher out, long seed) {
-    return walk(new QueueHasher(out, seed));
+    return image().hashInSteps(out, seed);
+  }
+
+  @Override
+  public void moved() {
+    image().moved();
+  }
+
+  public QueueImage image() {
+    return new QueueImage(this);
   }
 
   private int flags() {
@@ -1477,39 +1486,8 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
         | (implicit ? QueueVisitor.IMPLICIT : 0);
   }
 
-  /**
-   * Returns an iterator that passes the queue's contents to {@code image} incrementally and in no
-   * particular order, for a snapshot. Options and counters are passed immediately.
-   */
-  public SnapshotIterator walk(QueueVisitor image) {
-    showHead(image, flags() | QueueVisitor.UNORDERED);
-    return QueueSnapshotIterator.of(jobs, history, repeats, rates, image);
-  }
-
-  @Override
-  public void moved() {
-    jobs.moved();
-    history.moved();
-    repeats.moved();
-    if (rates != null) {
-      rates.moved();
-    }
-  }
-
-  /** Passes the whole contents to a visitor. */
-  public void show(QueueVisitor image) {
-    showHead(image, flags());
-    jobs.show(image);
-    history.show(image);
-    repeats.show(image);
-    if (rates != null) {
-      rates.show(image);
-    }
-    image.end();
-  }
-
-  private void showHead(QueueVisitor image, int flags) {
-    image.queue(options, lastId, lastDelivery, flags, totals.all());
+  void showOwnFields(QueueVisitor image, int moreFlags) {
+    image.queue(options, lastId, lastDelivery, flags() | moreFlags, totals.all());
     if (jobs.clock != 0) {
       image.entry(QueueEntry.CLOCK, new Slice(), new Slice(), jobs.clock);
     }
@@ -1518,9 +1496,6 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
     }
     if (pauseEnd != 0) {
       image.entry(QueueEntry.PAUSE_END, new Slice(), new Slice(), pauseEnd);
-    }
-    if (jobs.flows != null) {
-      jobs.flows.show(image);
     }
   }
 
@@ -1533,18 +1508,6 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
     implicit = (flags & QueueVisitor.IMPLICIT) != 0;
   }
 
-  /**
-   * Restores the order of jobs and history after loading an incremental snapshot, which is
-   * unordered.
-   */
-  void sort() {
-    jobs.sort();
-    history.sort();
-    if (rates != null) {
-      rates.sort();
-    }
-  }
-
   @Override
   public void recycleWith(Recycler recycler) {
     jobs.recycler = recycler;
@@ -1553,13 +1516,11 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
   /** Returns an independent copy, including leases. */
   @Override
   public QueueValue copy() {
-    return QueueBuilder.copy(this);
+    return image().copy();
   }
 
   @Override
   public Value shifted(TimeShift shift) {
-    ShiftedQueueBuilder builder = new ShiftedQueueBuilder(shift);
-    show(builder);
-    return builder.build();
+    return image().shifted(shift);
   }
 }

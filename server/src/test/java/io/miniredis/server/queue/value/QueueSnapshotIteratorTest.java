@@ -30,7 +30,7 @@ class QueueSnapshotIteratorTest {
       List<String> ready = ids(queue, JobState.READY);
       List<String> dead = ids(queue, JobState.DEAD);
       QueueBuilder image = new QueueBuilder();
-      SnapshotIterator steps = queue.walk(image);
+      SnapshotIterator steps = queue.image().walk(image);
       int changes = random.nextInt(20);
       do {
         for (int i = 0; i < changes; i++) {
@@ -74,7 +74,7 @@ class QueueSnapshotIteratorTest {
     queue.release(first);
     List<String> before = QueueText.of(queue);
     QueueBuilder image = new QueueBuilder();
-    SnapshotIterator steps = queue.walk(image);
+    SnapshotIterator steps = queue.image().walk(image);
     while (!steps.advance(1)) {
       queue.take(queue.next());
     }

@@ -13,7 +13,7 @@ public final class QueueText implements QueueVisitor {
 
   public static List<String> of(QueueValue queue) {
     QueueText text = new QueueText();
-    queue.show(text);
+    queue.image().show(text);
     return text.lines;
   }
 

@@ -1,0 +1,148 @@
+package io.miniredis.server.queue.value;
+
+import io.miniredis.server.value.TimeShift;
+import io.miniredis.server.value.bytes.Slice;
+import io.miniredis.server.value.module.Hasher;
+import io.miniredis.server.value.module.ModuleOutput;
+import io.miniredis.server.value.table.SnapshotIterator;
+import io.miniredis.server.value.table.TableSnapshotIterator;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * The contents of a queue as a {@link QueueVisitor} sees them. Saving, hashing and copying all go
+ * through here, so none of them can miss a part that another has. {@link QueueBuilder} turns an
+ * image back into a queue.
+ */
+public record QueueImage(QueueValue queue) {
+  void save(ModuleOutput out) {
+    show(new QueueEncoder(out, () -> {}));
+  }
+
+  SnapshotIterator saveInSteps(ModuleOutput out, Runnable atEnd) {
+    return walk(new QueueEncoder(out, atEnd));
+  }
+
+  void hash(Hasher out, long seed) {
+    show(new QueueHasher(out, seed));
+  }
+
+  SnapshotIterator hashInSteps(Hasher out, long seed) {
+    return walk(new QueueHasher(out, seed));
+  }
+
+  /** Returns an independent queue, including leases. */
+  QueueValue copy() {
+    QueueBuilder copy = new QueueBuilder(queue.jobs.named());
+    show(copy);
+    return copy.buildInOrder();
+  }
+
+  QueueValue shifted(TimeShift shift) {
+    ShiftedQueueBuilder builder = new ShiftedQueueBuilder(shift);
+    show(builder);
+    return builder.build();
+  }
+
+  /** Passes everything to a visitor at once, with the jobs in order, state by state. */
+  public void show(QueueVisitor image) {
+    QueueJobs jobs = queue.jobs;
+    showHead(image, 0);
+    Consumer<QueueJob> visitor = job -> show(job, image);
+    jobs.ready.forEachListed(visitor);
+    jobs.forEach(JobState.DELAYED, 0, Long.MAX_VALUE, visitor);
+    jobs.forEach(JobState.LEASED, 0, Long.MAX_VALUE, visitor);
+    jobs.forEach(JobState.SUSPENDED, 0, Long.MAX_VALUE, visitor);
+    jobs.ready.waitInGroups(new JobPager(JobState.READY, 0, Long.MAX_VALUE, visitor));
+    jobs.forEach(JobState.DEAD, 0, Long.MAX_VALUE, visitor);
+    JobGroups groups = jobs.groupsIfAny();
+    if (groups != null) {
+      groups.show(image);
+    }
+    queue.history.show(image);
+    queue.repeats.show(image);
+    if (queue.rates != null) {
+      queue.rates.show(image);
+    }
+    image.end();
+  }
+
+  /**
+   * Returns an iterator that passes everything to a visitor in steps and in no particular order, as
+   * it is now, while commands change the queue. Options and counters are passed at once.
+   */
+  public SnapshotIterator walk(QueueVisitor image) {
+    showHead(image, QueueVisitor.UNORDERED);
+    List<TableSnapshotIterator> tables =
+        new ArrayList<>(queue.jobs.byId.walk(job -> show(job, image)));
+    JobGroups groups = queue.jobs.groupsIfAny();
+    if (groups != null) {
+      tables.add(groups.walk(image));
+    }
+    tables.addAll(queue.history.walk(image));
+    TableSnapshotIterator repeating = queue.repeats.walk(image);
+    if (repeating != null) {
+      tables.add(repeating);
+    }
+    if (queue.rates != null) {
+      tables.add(queue.rates.walk(image));
+    }
+    return new QueueSnapshotIterator(tables, image);
+  }
+
+  /** Tells running {@linkplain #walk iterators} that the queue has moved to another key. */
+  void moved() {
+    queue.jobs.byId.moved();
+    JobGroups groups = queue.jobs.groupsIfAny();
+    if (groups != null) {
+      groups.moved();
+    }
+    queue.history.moved();
+    queue.repeats.moved();
+    if (queue.rates != null) {
+      queue.rates.moved();
+    }
+  }
+
+  /** Restores the order after a queue was built from a {@link #walk}. */
+  void sort() {
+    queue.jobs.sort();
+    queue.history.sort();
+    if (queue.rates != null) {
+      queue.rates.sort();
+    }
+  }
+
+  private void showHead(QueueVisitor image, int flags) {
+    queue.showOwnFields(image, flags);
+    if (queue.jobs.flows != null) {
+      queue.jobs.flows.show(image);
+    }
+  }
+
+  private void show(QueueJob job, QueueVisitor image) {
+    image.job(job);
+    QueueConsumer consumer = job.consumer;
+    if (consumer != null && job.isHeld()) {
+      image.attribute(JobAttribute.CONSUMER, consumer.name());
+    }
+    if (job.throttled) {
+      image.attribute(JobAttribute.THROTTLED, new Slice());
+    }
+    if (job.resets) {
+      image.attribute(JobAttribute.RESET, new Slice());
+    }
+    if (queue.jobs.guarded.contains(job)) {
+      image.attribute(JobAttribute.GUARDED, new Slice());
+    }
+    JobDetails details = job.details;
+    if (details != null) {
+      details.show(job, image);
+      QueueJob next = details.successor;
+      if (next != null) {
+        show(next, image);
+      }
+    }
+  }
+}
