@@ -68,6 +68,22 @@ class QueueChangesOnlyByOperationsTest {
             "QueueValue.shifted");
   }
 
+  /** A job's links and its number, which it inherits, belong to the list that it is in. */
+  @Test
+  void onlyJobLifecycleSetsTheFieldsOfAJob() {
+    Set<String> writers = new TreeSet<>();
+    for (String job : new String[] {".QueueJob", ".QueueJob$Prioritized"}) {
+      ArchitectureTest.ALL_MODULES.get(VALUES + job).getFields().stream()
+          .filter(field -> !field.getName().equals("place")) // in the heap of a priority queue
+          .flatMap(field -> field.getAccessesToSelf().stream())
+          .filter(access -> access.getAccessType() == JavaFieldAccess.AccessType.SET)
+          .filter(access -> !access.getOrigin().isConstructor())
+          .forEach(access -> writers.add(access.getOriginOwner().getSimpleName()));
+    }
+
+    assertThat(writers).containsExactly("JobLifecycle");
+  }
+
   private static boolean setsAField(JavaCodeUnit code, Set<JavaCodeUnit> seen) {
     if (!code.getOwner().getPackageName().equals(VALUES)
         || code.getOwner().getName().matches(TOOLS)
