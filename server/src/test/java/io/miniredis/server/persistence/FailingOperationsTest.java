@@ -1,5 +1,6 @@
 package io.miniredis.server.persistence;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.server.engine.LocalEngine;
@@ -61,7 +62,7 @@ class FailingOperationsTest {
       boolean failed = disk.hasFailed();
       disk.failAt(Integer.MAX_VALUE);
       Await.until("all is durable", () -> tick() && persistence.log().isDurable());
-      pass(); // a snapshot during the failure makes a rewrite due
+      pass(); // a snapshot during the failure makes a rewrite due, or an entry in the manifest
       assertThat(loaded(disk.image(random))).as("operation %d", operation).isEqualTo(last());
       persistence.disableSaveAtEnd();
       persistence.end();
@@ -135,7 +136,8 @@ class FailingOperationsTest {
           () -> {
             tick();
             PersistenceInfo info = persistence.info();
-            return !info.isRewriting() && !info.isSaving() && !info.isRewriteScheduled();
+            boolean isBusy = info.isRewriting() || info.isSaving() || info.isRewriteScheduled();
+            return !isBusy && !requireNonNull(persistence.ownLog()).known.isDue();
           });
     }
   }
