@@ -53,6 +53,9 @@ class QueueChangesOnlyByOperationsTest {
             "QueueValue.awaitRoomIn",
             "JobHistory.memoryChecked",
             "RepeatingJob.foundAt",
+            // this server's clients, and its account of memory
+            "QueueValue.fetchedBy",
+            "QueueValue.swapCountedBacklog",
             // the pool of this server for large arrays
             "QueueValue.recycleWith",
             // work whose outcome is logged

@@ -307,6 +307,12 @@ final class JobLifecycle {
     countDelivery(job, -1);
   }
 
+  /** Counts the current delivery as the first attempt at a job's next step. */
+  void beginNextStep(QueueJob job) {
+    beforeChange(job);
+    job.deliveries = Math.min(1, job.deliveries);
+  }
+
   private static void countDelivery(QueueJob job, int change) {
     job.deliveries = Math.clamp((long) job.deliveries + change, 0, Integer.MAX_VALUE);
   }

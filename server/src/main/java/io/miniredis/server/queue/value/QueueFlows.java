@@ -158,7 +158,7 @@ public final class QueueFlows {
         Math.max(started, at - job.putAt()));
     put(job, step);
     if (old == null && content != JobStep.Content.CURSOR && job.state != JobState.DEAD) {
-      job.deliveries = Math.min(1, job.deliveries); // this is the first attempt at the next step
+      jobs.lifecycle.beginNextStep(job);
     }
   }
 
