@@ -55,7 +55,7 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
   public static final ModuleType MODULE_TYPE =
       new ModuleType(QueueFormat.MODULE, QueueDecoder::read);
 
-  private static final int OBJECT_BYTES = 640; // including options, counters and slices
+  private static final int OBJECT_BYTES = 736; // including options, counters and slices
 
   /** The longest time for which a worker keeps a job that it has not started. */
   private static final long WORKER_WAIT_MILLIS = 1000;
