@@ -249,6 +249,10 @@ class WithoutOutboxTest {
         Shop shop = shop(server).with(IMPATIENT).start()) {
       assertThatThrownBy(() -> IntStream.range(0, 9999).forEach(i -> shop.jobs.put("in", KB_8)))
           .hasMessageContaining("OOM");
+      assertThat(tryOrder(shop)).as("a short queue beside the backlog").isTrue();
+      String used =
+          server.execute("INFO", "memory").text().replaceAll("(?s).*used_memory:(\\d+).*", "$1");
+      server.execute("CONFIG", "SET", "maxmemory", Long.toString(Long.parseLong(used) - 100_000));
       assertThat(tryOrder(shop)).isFalse();
 
       CompletableFuture<Boolean> handled = new CompletableFuture<>();
