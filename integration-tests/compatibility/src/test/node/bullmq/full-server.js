@@ -38,7 +38,14 @@ async function main() {
   );
   await worker.waitUntilReady();
   const added = await fill(queue);
-  worker.on('error', drained.reject);
+  // Stays full when the buffers of the refused request are gone.
+  await connect().config('SET', 'maxmemory', '7mb');
+  worker.on('error', (error) => {
+    // The check for stalled jobs begins with a SET, and is repeated later.
+    if (!/OOM/.test(error.message)) {
+      drained.reject(error);
+    }
+  });
   worker.on('completed', (job, n) => {
     assert.ok(!done.has(n), `job ${n} ran twice`);
     if (done.add(n).size === added) {
@@ -50,7 +57,6 @@ async function main() {
   const left = Object.entries(await queue.getJobCounts()).filter(([, count]) => count > 0);
   assert.deepEqual(left, []);
   assert.ok(added > 1000);
-  await bench.close();
   console.log('drained');
   process.exit(0);
 }

@@ -18,6 +18,7 @@ import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.CommandFlag;
 import io.miniredis.server.engine.spec.CommandGroup;
 import io.miniredis.server.engine.spec.CommandSpec;
+import io.miniredis.server.engine.spec.KeySpec;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -251,7 +252,7 @@ final class ScriptRunner {
   /** The error line for a command that would begin what the memory may not let end, or null. */
   @Nullable String refusalOfMemory(CommandSpec spec) {
     UnitMemory unit = calls().unit();
-    boolean adds = spec.is(CommandFlag.DENYOOM);
+    boolean adds = spec.is(CommandFlag.DENYOOM) && !movesElements(spec);
     boolean allowsOom = program().flags.has(ScriptFlag.ALLOW_OOM);
     String line = null;
     if (adds && lacksMemory && !wrote) {
@@ -267,6 +268,12 @@ final class ScriptRunner {
       unit.refused();
     }
     return line;
+  }
+
+  /** A move begins with a removal. It is how the workers of BullMQ and the like take a job. */
+  private static boolean movesElements(CommandSpec spec) {
+    return spec.group() == CommandGroup.LIST
+        && spec.keySpecs[0].uses().contains(KeySpec.Use.DELETE);
   }
 
   /** The script's jobs probably come from its arguments, and go to a queue among its keys. */

@@ -54,6 +54,15 @@ class UnitMemoryTest {
   }
 
   @Test
+  void soDoesOneThatBeginsWithAMove() {
+    fill();
+    String take = "redis.call('RPOPLPUSH', 'from', 'a') return redis.call('SET', 'lock', 1)";
+
+    assertThat(client.sendWords("EVAL", take, "0")).isEqualTo("+OK");
+    assertThat(client.sendWords("EVAL", "redis.call('LPUSH', 'a', 'x')", "0")).startsWith("-OOM");
+  }
+
+  @Test
   void workersDrainAServerThatScriptsHaveFilled() {
     client.send("Q.MPUT q VALUES 2 a b");
     moveUntilRefused();
