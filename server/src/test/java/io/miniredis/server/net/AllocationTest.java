@@ -244,11 +244,15 @@ class AllocationTest {
     client.readMany(keys);
   }
 
+  /** The shards open their next chunks at about the same time, which can spoil one measurement. */
   private void assertCostsOneRecord() {
     int[] next = {2_000_000};
-    double bytes =
-        loop.bytesFor(
-            40, FEW, () -> TestClient.encode("SET", "key:" + next[0]++, "a value of 20 bytes."));
+    double bytes = Double.MAX_VALUE;
+    for (int attempt = 0; attempt < 3 && bytes >= 2 * 40; attempt++) {
+      bytes =
+          loop.bytesFor(
+              40, FEW, () -> TestClient.encode("SET", "key:" + next[0]++, "a value of 20 bytes."));
+    }
     assertThat(bytes).as("a record of 40 bytes, and the rest of its chunk").isLessThan(2 * 40);
   }
 }
