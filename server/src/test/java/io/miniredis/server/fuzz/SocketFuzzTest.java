@@ -65,6 +65,7 @@ class SocketFuzzTest {
       } catch (AssertionError e) {
         throw new AssertionError("seed " + seed + ": " + server.execute("CLIENT", "LIST"), e);
       }
+      engine.busy().forceKill(); // an endless script outlives its client, and delays all clean-up
       try {
         Await.until("nothing is left", () -> leftovers(engine).isEmpty());
         Await.until("all adds up", () -> addsUp(engine));
