@@ -10,6 +10,7 @@ import io.miniredis.server.engine.memory.MemoryPurpose;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.CommandGroup;
 import io.miniredis.server.value.HeapMeter;
+import io.miniredis.server.value.PinnedValue;
 import io.miniredis.server.value.bytes.Slice;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -156,14 +157,14 @@ public final class CallMemory {
    * Checks that waiting jobs may grow by this many bytes. A transaction was checked before it
    * began, and a script is not checked once it has written.
    *
-   * @param ofQueue the bytes of the jobs that wait in the same queue
+   * @param queue that gets them; null if it is new
    * @throws CommandError OOM
    */
-  public void admitJobs(long bytes, long ofQueue) {
+  public void admitJobs(long bytes, @Nullable PinnedValue queue) {
     if (keys.isReplayed() || keys.mode == CallMode.QUEUED || limiter.unit().hasWritten()) {
       return;
     }
-    if (!limiter.credit().hasRoomForJobs(bytes, ofQueue)) {
+    if (!limiter.credit().hasRoomForJobs(bytes, queue)) {
       throw refuse(CommandError.of(limiter.budget().backlogError()));
     }
   }

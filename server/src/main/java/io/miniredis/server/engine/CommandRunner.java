@@ -343,7 +343,7 @@ public final class CommandRunner {
         locks.declare(nested, command.spec());
         boolean puts = commands.row(command.id()).command.addsBacklog(nested);
         jobs += puts ? CommandAdmission.estimate(nested) : 0;
-        boolean fits = !puts || credit.hasRoomForJobs(jobs, nested.metadata().backlogBytes(1));
+        boolean fits = !puts || credit.hasRoomForJobs(jobs, nested.metadata().pinned(1));
         nested.end();
         if (!fits) {
           return budget.backlogError();

@@ -25,6 +25,7 @@ import io.miniredis.server.engine.clock.MonotonicMillis;
 import io.miniredis.server.engine.clock.Scheduler;
 import io.miniredis.server.engine.clock.Ticker;
 import io.miniredis.server.engine.clock.TimerQueue;
+import io.miniredis.server.engine.cron.BacklogUpkeep;
 import io.miniredis.server.engine.keyspace.BusyScript;
 import io.miniredis.server.engine.keyspace.CachedSettings;
 import io.miniredis.server.engine.keyspace.DatabaseStats;
@@ -508,6 +509,11 @@ public final class Engine {
   /** The most recent period in which the server could not serve its clients. */
   public Downtime downtime() {
     return base.downtime;
+  }
+
+  /** Moves waiting jobs to disk outside commands. */
+  public BacklogUpkeep backlogUpkeep() {
+    return parts.backlogUpkeep;
   }
 
   public ServerCron serverCron() {

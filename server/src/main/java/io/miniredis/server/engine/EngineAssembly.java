@@ -4,6 +4,7 @@ import io.miniredis.protocol.ReplyWriter;
 import io.miniredis.server.engine.blocking.BlockedClient;
 import io.miniredis.server.engine.cron.ActiveDefrag;
 import io.miniredis.server.engine.cron.ActiveExpiry;
+import io.miniredis.server.engine.cron.BacklogUpkeep;
 import io.miniredis.server.engine.cron.ClientTimeouts;
 import io.miniredis.server.engine.cron.KeySizeSampler;
 import io.miniredis.server.engine.cron.LoadSampler;
@@ -30,6 +31,7 @@ final class EngineAssembly {
   final List<CommandDispatcher> dispatchers = new ArrayList<>();
   final ServerCron serverCron;
   final LoadHistory loadHistory;
+  final BacklogUpkeep backlogUpkeep;
   private final LogStallDetector logStalls;
 
   /** The dispatchers whose commands appear in the statistics. */
@@ -56,6 +58,13 @@ final class EngineAssembly {
             base.changeLog, base.conditions, base.ticker(), base.monotonicMillis, base.downtime);
     serverCron = newServerCron();
     loadHistory = new LoadHistory(base.clock, this::sampleLoad, base.slowCommandRecorder);
+    backlogUpkeep =
+        new BacklogUpkeep(
+            keyspace.shards,
+            base.busy,
+            base.conditions,
+            memory.budget,
+            base.environment.scheduler());
     addPeriodicWork();
     memory.budget.follow(base.config);
     memory.clientEviction.follow();
@@ -75,6 +84,7 @@ final class EngineAssembly {
     serverCron.alsoAtEachTick(memory.snapshotLimiter::tick);
     serverCron.alsoAtEachTick(loadHistory::tick);
     serverCron.alsoAtEachTick(logStalls::check);
+    serverCron.alsoAtEachTick(backlogUpkeep::tick);
   }
 
   private ServerCron newServerCron() {

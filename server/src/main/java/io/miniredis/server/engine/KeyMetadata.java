@@ -27,10 +27,10 @@ public final class KeyMetadata {
     return has(arg) ? keys.records(arg).heapBytes(keys.locate(arg)) : -1;
   }
 
-  /** The heap that the waiting jobs of a queue take; 0 for any other key. */
-  public long backlogBytes(int arg) {
+  /** The value of a queue; null for any other key. */
+  public @Nullable PinnedValue pinned(int arg) {
     KeyEntry entry = has(arg) ? keys.records(arg).entry(keys.locate(arg)) : null;
-    return entry != null && entry.value instanceof PinnedValue queue ? queue.backlogBytes() : 0;
+    return entry != null && entry.value instanceof PinnedValue queue ? queue : null;
   }
 
   /** Seconds since the key was last used, or -1 if it does not exist. */

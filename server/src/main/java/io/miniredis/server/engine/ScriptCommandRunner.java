@@ -13,6 +13,7 @@ import io.miniredis.server.engine.spec.CommandFlag;
 import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.engine.stats.ErrorStats;
 import io.miniredis.server.value.HeapSize;
+import io.miniredis.server.value.PinnedValue;
 import java.util.Arrays;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -70,8 +71,8 @@ final class ScriptCommandRunner implements ScriptCommands {
   }
 
   @Override
-  public boolean hasRoomForJobs(long bytes, long ofQueue) {
-    return loop.memory.credit().hasRoomForJobs(bytes, ofQueue);
+  public boolean hasRoomForJobs(long bytes, @Nullable PinnedValue queue) {
+    return loop.memory.credit().hasRoomForJobs(bytes, queue);
   }
 
   @Override

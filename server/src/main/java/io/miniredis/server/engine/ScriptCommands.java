@@ -6,6 +6,7 @@ import io.miniredis.server.engine.client.Session;
 import io.miniredis.server.engine.memory.UnitMemory;
 import io.miniredis.server.engine.spec.CommandFlag;
 import io.miniredis.server.engine.spec.CommandSpec;
+import io.miniredis.server.value.PinnedValue;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,7 +25,7 @@ public interface ScriptCommands {
   /**
    * Whether the share of memory for waiting jobs has room for these bytes, in a queue's backlog.
    */
-  boolean hasRoomForJobs(long bytes, long ofQueue);
+  boolean hasRoomForJobs(long bytes, @Nullable PinnedValue queue);
 
   /** The error line for a command that lacks memory. */
   String outOfHeapError();

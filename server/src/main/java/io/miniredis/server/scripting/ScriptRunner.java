@@ -19,6 +19,7 @@ import io.miniredis.server.engine.spec.CommandFlag;
 import io.miniredis.server.engine.spec.CommandGroup;
 import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.engine.spec.KeySpec;
+import io.miniredis.server.value.PinnedValue;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -279,11 +280,12 @@ final class ScriptRunner {
   /** The script's jobs probably come from its arguments, and go to a queue among its keys. */
   private boolean hasRoomForJobs() {
     Call c = running();
-    long longest = 0;
-    for (int i = 0; i < c.longArg(2); i++) {
-      longest = Math.max(longest, c.metadata().backlogBytes(3 + i));
+    boolean fits = calls().hasRoomForJobs(c.bytes(), null);
+    for (int i = 0; i < c.longArg(2) && fits; i++) {
+      PinnedValue queue = c.metadata().pinned(3 + i);
+      fits = queue == null || calls().hasRoomForJobs(c.bytes(), queue);
     }
-    return calls().hasRoomForJobs(c.bytes(), longest);
+    return fits;
   }
 
   private ScriptProgram program() {

@@ -1,5 +1,9 @@
 package io.miniredis.server.value;
 
+import io.miniredis.server.value.cache.CacheArea;
+import io.miniredis.server.value.cache.Overflow;
+import org.jspecify.annotations.Nullable;
+
 /**
  * A {@link Value} that is never evicted. The keyspace keeps an index of these, so that monitoring
  * finds them without a scan. Redis has no such type, so only a Mini-Redis replica can hold one.
@@ -42,4 +46,15 @@ public interface PinnedValue {
 
   /** Makes the ids that the value generates from now on higher than this one. */
   void continueIdsAfter(long id);
+
+  /** The files that have a part of the value; null if it is all in memory. */
+  @Nullable CacheArea cacheArea();
+
+  /**
+   * Does a step of moving elements to disk and of compacting the files, which changes no content.
+   * No command may be running on the value.
+   *
+   * @return the bytes that it has moved; about {@code maxBytes} at most
+   */
+  long relieve(Overflow overflow, long maxBytes);
 }

@@ -5,6 +5,7 @@ import static io.miniredis.server.value.table.PackedRecord.NO_EXPIRY;
 import io.miniredis.server.value.PinnedValue;
 import io.miniredis.server.value.Value;
 import io.miniredis.server.value.ValueType;
+import io.miniredis.server.value.bytes.Hashing;
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.string.StringValue;
 import io.miniredis.server.value.table.Arena;
@@ -725,6 +726,15 @@ public final class DatabaseShard {
   /** One of the keys with a pinned value; null if there is none. */
   public @Nullable KeyEntry anyPinned() {
     return pinnedKeys.size(false) == 0 ? null : pinnedKeys.all().iterator().next();
+  }
+
+  void changePinned(Consumer<PinnedValue> change) {
+    for (KeyEntry entry : pinnedKeys.all()) {
+      change.accept((PinnedValue) entry.value);
+      if (entry.heapBytes() != entry.accounted) {
+        account(entry, Hashing.hash(Slice.of(entry.key())));
+      }
+    }
   }
 
   void readPinnedMetrics(long now, List<PinnedValue.Metrics> into) {

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The keys of all databases whose hashes belong to one shard, under one lock. */
@@ -187,6 +188,17 @@ public final class Shard {
     } finally {
       unlock();
     }
+  }
+
+  /** Visits the pinned values, and counts changes of their size. The shard must be locked. */
+  public void changePinned(Consumer<PinnedValue> change) {
+    for (int i = 0; i < used; i++) {
+      DatabaseShard k = databases[i];
+      if (k != null) {
+        k.changePinned(change);
+      }
+    }
+    recount();
   }
 
   private boolean tryLockFor(int millis) {

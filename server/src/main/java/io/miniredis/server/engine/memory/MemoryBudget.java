@@ -79,6 +79,7 @@ public final class MemoryBudget {
   final AtomicLong reservedForData = new AtomicLong(); // the part of it that will be stored
   final AtomicLong promised = new AtomicLong(); // to running transactions and scripts
   private final InputQueue inputQueue = new InputQueue();
+  private final BacklogLimiter backlog = new BacklogLimiter(this);
   private final AtomicLong relayed = new AtomicLong();
   private @Nullable SnapshotLimiter snapshots; // set before any command runs
 
@@ -395,6 +396,11 @@ public final class MemoryBudget {
     return disk;
   }
 
+  /** The rules for waiting jobs on disk. */
+  public BacklogLimiter backlog() {
+    return backlog;
+  }
+
   /** The limits of this server's own heap. */
   public HeapLimits ownLimits() {
     return ownLimits;
@@ -476,6 +482,9 @@ public final class MemoryBudget {
 
   /** The error line for a put beyond the room for {@link MemoryPurpose#JOBS}. */
   public String backlogError() {
+    if (backlog.isFull()) {
+      return backlog.fullError();
+    }
     return String.format(
         Locale.ROOT,
         "OOM waiting jobs have used their share of the memory: they take %d bytes, and the rest is"

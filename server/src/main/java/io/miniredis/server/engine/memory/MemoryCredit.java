@@ -3,6 +3,7 @@ package io.miniredis.server.engine.memory;
 import io.miniredis.server.engine.keyspace.Shards;
 import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.value.PinnedValue;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Enforces {@code maxmemory} for one event loop without summing the {@link MemoryBudget} for each
@@ -69,12 +70,20 @@ public final class MemoryCredit {
   /**
    * Whether waiting jobs may grow by this many bytes.
    *
-   * @param ofQueue the bytes of the jobs that wait in the same queue
+   * @param queue that gets them; null if it is new
    */
-  public boolean hasRoomForJobs(long bytes, long ofQueue) {
+  public boolean hasRoomForJobs(long added, @Nullable PinnedValue queue) {
+    long bytes = added;
+    if (queue != null && queue.cacheArea() != null) {
+      if (budget.backlog().isFull()) {
+        return false;
+      }
+      bytes += budget.backlog().unacceptedBytes();
+    }
     if (jobsFit && bytes <= credit && isAvailable()) {
       return true;
     }
+    long ofQueue = queue == null ? 0 : queue.backlogBytes();
     long room = budget.room(MemoryPurpose.JOBS);
     jobsFit = room >= MAX_CREDIT * (budget.loops() + 1);
     return bytes <= room

@@ -235,7 +235,7 @@ final class QPutOptions {
   void admit(Call call, @Nullable QueueValue queue, long jobs) {
     if (!followUp) {
       long each = JOB_BYTES + (headers == null ? 0 : headers.position());
-      call.memory().admitJobs(call.bytes() + jobs * each, queue == null ? 0 : queue.backlogBytes());
+      call.memory().admitJobs(call.bytes() + jobs * each, queue);
     }
   }
 

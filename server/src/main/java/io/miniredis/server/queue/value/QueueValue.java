@@ -7,6 +7,8 @@ import io.miniredis.server.value.Value;
 import io.miniredis.server.value.ValueType;
 import io.miniredis.server.value.bytes.Hashing;
 import io.miniredis.server.value.bytes.Slice;
+import io.miniredis.server.value.cache.CacheArea;
+import io.miniredis.server.value.cache.Overflow;
 import io.miniredis.server.value.module.Hasher;
 import io.miniredis.server.value.module.IncrementalValue;
 import io.miniredis.server.value.module.ModuleOutput;
@@ -1522,5 +1524,15 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
   @Override
   public Value shifted(TimeShift shift) {
     return image().shifted(shift);
+  }
+
+  @Override
+  public @Nullable CacheArea cacheArea() {
+    return null;
+  }
+
+  @Override
+  public long relieve(Overflow overflow, long maxBytes) {
+    return 0;
   }
 }
