@@ -3,7 +3,9 @@ package io.miniredis.server.engine;
 import io.miniredis.protocol.ReplyWriter;
 import io.miniredis.server.engine.blocking.BlockedClient;
 import io.miniredis.server.engine.keyspace.CachedSettings;
+import io.miniredis.server.engine.memory.BacklogLimiter;
 import io.miniredis.server.engine.memory.CommandAdmission;
+import io.miniredis.server.engine.memory.MemoryBudget;
 import io.miniredis.server.engine.memory.MemoryLimiter;
 import io.miniredis.server.engine.memory.MemoryNeed;
 import io.miniredis.server.engine.memory.MemoryPurpose;
@@ -11,6 +13,7 @@ import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.CommandGroup;
 import io.miniredis.server.value.HeapMeter;
 import io.miniredis.server.value.PinnedValue;
+import io.miniredis.server.value.Value;
 import io.miniredis.server.value.bytes.Slice;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -166,6 +169,29 @@ public final class CallMemory {
     }
     if (!limiter.credit().hasRoomForJobs(bytes, queue)) {
       throw refuse(CommandError.of(limiter.budget().backlogError()));
+    }
+  }
+
+  /** The rules for waiting jobs on disk. */
+  public BacklogLimiter backlog() {
+    return limiter.budget().backlog();
+  }
+
+  /**
+   * Checks that a client's command may read a whole value at once, with its part on disk.
+   *
+   * @throws CommandError OOM if that part would not fit into memory
+   */
+  public void admitWhole(@Nullable Value value) {
+    long bytes = value instanceof PinnedValue pinned ? pinned.cachedBytes() : 0;
+    if (bytes >= MemoryBudget.LARGE
+        && !keys.isReplayed()
+        && bytes > limiter.budget().room(MemoryPurpose.GROWTH)) {
+      throw refuse(
+          CommandError.of(
+              "OOM this command needs the whole queue in memory, but "
+                  + bytes
+                  + " bytes of its jobs are on disk; let workers catch up first"));
     }
   }
 

@@ -100,7 +100,11 @@ final class InfoQueues {
         + ",gathers_waiting="
         + queue.gathersWaiting()
         + ",no_worker="
-        + queue.noWorker();
+        + queue.noWorker()
+        + ",on_disk="
+        + queue.onDisk()
+        + ",disk_bytes="
+        + queue.diskBytes();
   }
 
   /**

@@ -50,6 +50,12 @@ public interface PinnedValue {
   /** The files that have a part of the value; null if it is all in memory. */
   @Nullable CacheArea cacheArea();
 
+  /** The size of its elements in those files. */
+  default long cachedBytes() {
+    CacheArea area = cacheArea();
+    return area == null ? 0 : area.records().liveBytes();
+  }
+
   /**
    * Does a step of moving elements to disk and of compacting the files, which changes no content.
    * No command may be running on the value.

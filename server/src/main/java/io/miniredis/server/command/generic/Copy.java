@@ -67,6 +67,7 @@ final class Copy implements Command {
     if (taken) {
       return false;
     }
+    call.memory().admitWhole(call.peek(1));
     long bytes = call.metadata().heapBytes(1);
     call.useDatabase(there);
     MemoryNeed need = StoredResult.need(call, 2, bytes, 0, 0);

@@ -60,6 +60,7 @@ final class DebugPersistence {
     return List.of(
         new DebugSubcommand("AOF-FLUSH-SLEEP", 1, 1, debugPersistence::delayWrites),
         new DebugSubcommand("SET-SKIP-CHECKSUM-VALIDATION", 1, 1, debugPersistence::skipChecksums),
+        new DebugSubcommand("JOBS-TO-DISK", 1, 1, DebugPersistence::moveJobs),
         new DebugSubcommand(
             "RELOAD",
             0,
@@ -74,6 +75,11 @@ final class DebugPersistence {
 
   private void delayWrites(Call call) {
     debugSwitches.aofFlushSleepMicros(numberOrZero(call));
+    call.reply().simple(SharedReplies.OK);
+  }
+
+  private static void moveJobs(Call call) {
+    call.memory().backlog().moveEverything(numberOrZero(call) != 0);
     call.reply().simple(SharedReplies.OK);
   }
 

@@ -116,6 +116,17 @@ public final class KeptValue {
     referenced = referencedBytes;
   }
 
+  /** Records that the snapshot has all that it needs of the value in memory. */
+  void detached() {
+    forget(value);
+    value = null;
+    owner = null;
+    update(() -> {
+      dropped = 0;
+      deletedValue = 0;
+    });
+  }
+
   /**
    * Records that the snapshot reads the live value without a copy, so that changing the value
    * aborts the snapshot.

@@ -1,5 +1,6 @@
 package io.miniredis.server.engine.keyspace;
 
+import io.miniredis.server.value.PinnedValue;
 import io.miniredis.server.value.Value;
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.table.PackedRecord;
@@ -49,7 +50,8 @@ public final class SavedKey {
 
   /** Whether it takes too long to read the value in one step, with its shard locked. */
   public boolean isLarge() {
-    return bytes() >= LARGE_BYTES;
+    return bytes() >= LARGE_BYTES
+        || (value instanceof PinnedValue pinned && pinned.cacheArea() != null);
   }
 
   /**

@@ -60,6 +60,18 @@ public final class Snapshot<I extends Snapshot.Images> implements AutoCloseable 
      */
     boolean advance(long bytes);
 
+    /**
+     * Whether the value has a part on disk, which {@link #advance} reads last and without a lock.
+     */
+    default boolean hasTail() {
+      return false;
+    }
+
+    /** Reads more of the part in memory, and returns whether only the tail is left. */
+    default boolean advanceToTail() {
+      return true;
+    }
+
     /** Takes the data read so far. */
     Images take();
 
@@ -81,6 +93,9 @@ public final class Snapshot<I extends Snapshot.Images> implements AutoCloseable 
     }
   }
 
+  /** A value of which only the part on disk is left to read. */
+  private record Tail(SnapshotShard part, Incremental value, KeptValue kept) {}
+
   private static final int STEP_BYTES = 16 * 1024;
   private static final int STEP_KEYS = 512;
   private static final long CROWDED = 2 * STEP_BYTES;
@@ -90,6 +105,7 @@ public final class Snapshot<I extends Snapshot.Images> implements AutoCloseable 
   private final SnapshotMemory memory;
   private final Runnable whenClosed;
   private final List<SnapshotShard> parts = new ArrayList<>();
+  private final List<Tail> tails = new ArrayList<>();
   private final long[] keys;
   private final long[] expiring;
   private @Nullable Images spare; // written and empty
@@ -212,6 +228,32 @@ public final class Snapshot<I extends Snapshot.Images> implements AutoCloseable 
       }
       part.releaseFlushed();
     }
+    for (Tail tail : tails) { // last, or the keys that change meanwhile would pile up behind them
+      writeTail(sink, tail);
+    }
+  }
+
+  private void writeTail(Sink<I> sink, Tail tail) throws IOException {
+    for (boolean complete = false; !complete; ) {
+      memory.checkRunning();
+      complete = tail.value.advance(4L * STEP_BYTES);
+      write(sink, tail.part, tail.value.take());
+      tail.kept.recount();
+    }
+    tail.kept.end();
+  }
+
+  private void advanceToTail(SnapshotShard part, Incremental value) throws IOException {
+    for (boolean complete = false; !complete; ) {
+      memory.checkRunning();
+      part.shard().yieldLock();
+      long locked = lock(part, value);
+      try {
+        complete = value.advanceToTail();
+      } finally {
+        shards.unlock(locked);
+      }
+    }
   }
 
   /**
@@ -245,6 +287,12 @@ public final class Snapshot<I extends Snapshot.Images> implements AutoCloseable 
         write(sink, part, early);
         spare = early;
         for (Pending next = next(part); next != null; next = next(part)) {
+          if (next.large() instanceof Incremental value && value.hasTail()) {
+            advanceToTail(part, value);
+            next.kept().detached();
+            tails.add(new Tail(part, value, next.kept()));
+            continue;
+          }
           memory.writing(next.kept());
           try {
             write(sink, part, next.large(), next.kept());

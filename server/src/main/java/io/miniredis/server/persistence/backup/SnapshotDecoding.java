@@ -9,6 +9,7 @@ import io.miniredis.server.value.HeapMeter;
 import io.miniredis.server.value.Value;
 import io.miniredis.server.value.ValueLimits;
 import io.miniredis.server.value.bytes.Slice;
+import io.miniredis.server.value.cache.Overflow;
 import java.io.IOException;
 import java.nio.channels.SeekableByteChannel;
 import java.util.function.BooleanSupplier;
@@ -46,6 +47,7 @@ public final class SnapshotDecoding implements RdbVisitor {
     try (SeekableByteChannel channel = backup.disk().read(backup.snapshot())) {
       RdbInput in = new RdbInput(channel, channel.size());
       in.reserveIn(heap);
+      in.overflowTo(this::surplus);
       new RdbReader(in, new ValueLimits(), true, this).read();
       if (in.remaining() > 0 || keys != backup.manifest().keys()) {
         throw in.corrupt(
@@ -65,6 +67,12 @@ public final class SnapshotDecoding implements RdbVisitor {
   /** The setting {@code databases} that the decoded keys need. */
   public int databases() {
     return databases;
+  }
+
+  /** The jobs of a large queue are dropped once they are read, and so need no room together. */
+  private long surplus(long movable, long ofQueue) {
+    heap.rewind(ofQueue);
+    return Overflow.DISCARD.surplus(movable, ofQueue);
   }
 
   private void reserve(long more) {

@@ -135,6 +135,18 @@ final class KeySums implements Snapshot.Images {
     }
 
     @Override
+    public boolean hasTail() {
+      Walk current = walk;
+      return current != null && current.elements.hasTail();
+    }
+
+    @Override
+    public boolean advanceToTail() {
+      Walk current = walk;
+      return current == null || current.elements.advanceToTail(STEPS / 4);
+    }
+
+    @Override
     public boolean hasMoved() {
       Walk current = walk;
       return current != null && current.elements.hasMoved();

@@ -88,6 +88,7 @@ public final class LoadLimit {
    */
   public void check(Path file) throws DataException {
     memory.recount();
+    engine.backlogUpkeep().relieveLoad();
     if (evicts
         && memory.stored() + overhead() > memory.limits().ceiling(MemoryPurpose.REPLICATED)) {
       evict();

@@ -1,6 +1,7 @@
 package io.miniredis.server.persistence.rdb;
 
 import io.miniredis.server.value.bytes.Slice;
+import io.miniredis.server.value.cache.Overflow;
 import io.miniredis.server.value.module.ModuleInput;
 import java.io.IOException;
 
@@ -103,5 +104,10 @@ public final class ModuleDecoder implements ModuleInput {
       throw corrupt(
           "data of the module " + name() + " of the kind " + found + " instead of " + opcode);
     }
+  }
+
+  @Override
+  public Overflow overflow() {
+    return in.overflow;
   }
 }

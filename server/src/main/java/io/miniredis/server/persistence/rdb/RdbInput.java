@@ -9,6 +9,7 @@ import static io.miniredis.server.value.bytes.ByteArrayViews.SHORT_LE;
 import io.miniredis.server.value.HeapMeter;
 import io.miniredis.server.value.HeapSize;
 import io.miniredis.server.value.bytes.Slice;
+import io.miniredis.server.value.cache.Overflow;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ReadableByteChannel;
@@ -37,6 +38,7 @@ public final class RdbInput {
   private long base; // file offset of the buffer's first byte
   private long checksum;
   private HeapMeter heap = HeapMeter.unlimited();
+  Overflow overflow = Overflow.NEVER;
   private byte[] scratch = {};
   private boolean hasReadLarge;
   private int version = RdbOpcodes.NEWEST_VERSION;
@@ -61,6 +63,11 @@ public final class RdbInput {
     this.channel = channel;
     this.buffer = new byte[BUFFER];
     this.end = size;
+  }
+
+  /** Lets queues move their jobs out of memory while they are read. */
+  public void overflowTo(Overflow rule) {
+    overflow = rule;
   }
 
   /** Reserves the memory of decoded values from now on, before they are allocated. */

@@ -95,10 +95,13 @@ public final class KeyDump {
   }
 
   private static byte[] of(Call call, int arg, @Nullable Value value, HeapMeter heap) {
+    call.memory().admitWhole(value);
     Slice text = value == null ? requireNonNull(call.peekString(arg)) : NO_TEXT;
     long offset = value instanceof PinnedValue ? offset(call) : NO_OFFSET;
     byte[] payload =
-        call.metadata().heapBytes(arg) >= MemoryBudget.LARGE
+        call.metadata().heapBytes(arg)
+                    + (value instanceof PinnedValue pinned ? pinned.cachedBytes() : 0)
+                >= MemoryBudget.LARGE
             ? encodeLarge(value, text, offset, heap)
             : unused().encode(value, text, offset, heap);
     if (value instanceof PinnedValue) {

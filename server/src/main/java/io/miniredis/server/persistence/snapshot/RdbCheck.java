@@ -11,6 +11,7 @@ import io.miniredis.server.persistence.rdb.RdbWriter;
 import io.miniredis.server.value.Value;
 import io.miniredis.server.value.ValueLimits;
 import io.miniredis.server.value.bytes.Slice;
+import io.miniredis.server.value.cache.Overflow;
 import io.miniredis.server.value.string.StringValue;
 import io.miniredis.server.value.table.PackedRecord;
 import java.io.IOException;
@@ -86,6 +87,7 @@ public final class RdbCheck implements RdbVisitor {
     Verdict verdict = Verdict.DAMAGED;
     try {
       RdbInput in = new RdbInput(channel, channel.size());
+      in.overflowTo(Overflow.DISCARD);
       RdbReader reader = new RdbReader(in, new ValueLimits(), true, this);
       reader.read();
       if (isAll && in.remaining() > 0) {

@@ -57,6 +57,7 @@ final class DeadLetters {
         DeadJobIds.move(call, queue, job).apply(call, queue, job, leaseEnded);
         ResultWaiters.wake(call, job);
         other.changed(1, QueueEvents.PUT);
+        MovingJobs.settle(other, target);
         return;
       }
     }
@@ -229,6 +230,7 @@ final class DeadLetters {
       Flows.reportOnly(other, target);
     }
     other.changed(1, QueueEvents.PUT);
+    MovingJobs.settle(other, target);
     ResultWaiters.wake(call, letter);
     return true;
   }

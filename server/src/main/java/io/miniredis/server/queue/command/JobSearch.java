@@ -136,7 +136,7 @@ final class JobSearch {
         JobGroup members = queue.group(group);
         if (members == null) {
           return 0;
-        } else if (members.size() <= workLeft) {
+        } else if (members.size() <= workLeft && members.isInMemory()) {
           members.forEach(this::visit); // a small group among many others
           return 0;
         }
@@ -146,7 +146,7 @@ final class JobSearch {
         next =
             finished
                 ? queue.scanFinished(next, now, this::visitFinished)
-                : queue.scan(next, this::visit);
+                : queue.scan(next, this::visit, () -> workLeft > 0);
       } while (next != 0 && --workLeft > 0);
       return next;
     }

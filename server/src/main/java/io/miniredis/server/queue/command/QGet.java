@@ -11,6 +11,8 @@ import io.miniredis.server.engine.TimedWork;
 import io.miniredis.server.engine.blocking.TimeoutReply;
 import io.miniredis.server.engine.clock.Clock;
 import io.miniredis.server.engine.clock.Downtime;
+import io.miniredis.server.engine.memory.MemoryBudget;
+import io.miniredis.server.engine.memory.MemoryPurpose;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.CommandFlag;
 import io.miniredis.server.engine.spec.CommandSpec;
@@ -57,6 +59,7 @@ import org.jspecify.annotations.Nullable;
 final class QGet implements Command {
   private static final int LEASE_BYTES = 96; // the memory that a lease adds to a job
   private static final int MAX_NUMBER_LENGTH = 32;
+  private static final int MAX_STALE_ON_DISK = 1000; // that one get drops
   private static final int UNCHECKED_BYTES = 4096; // of the reply, between two checks of the memory
 
   private final Clock clock;
@@ -225,10 +228,17 @@ final class QGet implements Command {
    * timers are late. Groups at their rate limit are throttled.
    */
   private static @Nullable QueueJob next(Call call, int key, QueueValue queue) {
+    if (leasesFillMemory(call, queue)) {
+      return null;
+    }
+    int dropped = 0;
     QueueJob first = FlowAdmission.next(call, key, queue);
     for (; first != null && first.hasConditions(); first = FlowAdmission.next(call, key, queue)) {
       long now = call.monotonicMillis().now();
       if (first.isStale(now)) {
+        if (queue.jobsOnDisk() > 0 && ++dropped > MAX_STALE_ON_DISK) {
+          return null; // the timer drops the others, in steps
+        }
         QueueTimedWork.dropStale(call, key, queue, first);
       } else if (!throttle(call, key, queue, first, now)) {
         break;
@@ -240,6 +250,14 @@ final class QGet implements Command {
       QueueTimedWork.relaxLimits(call, key, queue, call.monotonicMillis().now());
     }
     return queue.isOpen() ? first : null;
+  }
+
+  /** Whether the queue must wait for the end of a lease before it takes more jobs from the disk. */
+  private static boolean leasesFillMemory(Call call, QueueValue queue) {
+    return queue.jobsOnDisk() > 0
+        && queue.count(JobState.LEASED) > 0
+        && queue.bytes() > call.memory().limit() / 8
+        && call.memory().room(MemoryPurpose.JOBS) < 0;
   }
 
   /** Throttles the group of a job if it has reached its rate limit. Returns whether it has. */
@@ -304,7 +322,7 @@ final class QGet implements Command {
         taken == 0 || (taken < max && exhausting == null && mayTakeNext(queue, now));
         taken++) {
       if (call.reply().size() - checked > UNCHECKED_BYTES) {
-        if (!mayTakeMore(call, taken)) {
+        if (!mayTakeMore(call, taken) || (queue.jobsOnDisk() > 0 && !mayThawMore(call))) {
           break;
         }
         checked = call.reply().size();
@@ -340,6 +358,13 @@ final class QGet implements Command {
    */
   private static boolean mayTakeMore(Call call, int taken) {
     return call.memory().mayDeliver((long) LEASE_BYTES * taken);
+  }
+
+  /** Jobs from the disk take as much memory as their reply. */
+  private static boolean mayThawMore(Call call) {
+    long thawed = call.reply().size();
+    return thawed < MemoryBudget.LARGE
+        || (thawed < call.memory().room(MemoryPurpose.JOBS) && call.memory().mayDeliver(thawed));
   }
 
   /**

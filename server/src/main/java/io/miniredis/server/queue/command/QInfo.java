@@ -62,6 +62,7 @@ final class QInfo implements Command {
     reply.put("crash-loses", crashLoss.get());
     QueueInfoReply.groups(reply, queue);
     QueueInfoReply.flows(reply, queue);
+    QueueInfoReply.disk(reply, queue);
     reply.end();
   }
 }

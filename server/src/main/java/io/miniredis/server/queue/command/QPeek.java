@@ -99,10 +99,7 @@ final class QPeek implements Command {
     }
     JobGroup group = queue.group(name);
     if (group != null && group.count(state) > start) {
-      GroupOrder.inState(queue.options(), group, state).stream()
-          .skip(start)
-          .limit(count)
-          .forEach(visitor);
+      GroupOrder.forEach(queue, group, state, start, count, visitor);
     }
   }
 }

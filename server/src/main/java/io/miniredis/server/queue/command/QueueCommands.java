@@ -1,9 +1,9 @@
 package io.miniredis.server.queue.command;
 
-import static io.miniredis.server.engine.CommandDefinition.command;
-
+import io.miniredis.server.engine.Command;
 import io.miniredis.server.engine.CommandDefinition;
 import io.miniredis.server.engine.Engine;
+import io.miniredis.server.engine.spec.CommandSpec;
 import java.util.List;
 
 /** The queue commands. */
@@ -48,5 +48,9 @@ public final class QueueCommands {
         command(QueueRepeats.Q_TRIGGER, QueueRepeats::trigger),
         command(QueueRepeats.Q_UNREPEAT, QueueRepeats::end),
         command(QUpdate.Q_UPDATE, new QUpdate()));
+  }
+
+  private static CommandDefinition command(CommandSpec spec, Command command) {
+    return CommandDefinition.command(spec, new MovingJobs(command));
   }
 }

@@ -102,7 +102,13 @@ final class QueueInfoReply {
     }
   }
 
-  private static void putUnlessZero(ReplyMap map, String name, int count) {
+  /** Writes on-disk and disk-bytes, the number and size of the jobs there, unless they are 0. */
+  static void disk(ReplyMap map, QueueValue queue) {
+    putUnlessZero(map, "on-disk", queue.jobsOnDisk());
+    putUnlessZero(map, "disk-bytes", queue.cachedBytes());
+  }
+
+  private static void putUnlessZero(ReplyMap map, String name, long count) {
     if (count != 0) {
       map.put(name, count);
     }

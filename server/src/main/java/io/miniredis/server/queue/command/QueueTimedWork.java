@@ -60,8 +60,11 @@ final class QueueTimedWork implements TimedWork {
     if (queue == null) {
       return 0;
     }
+    call.memory().backlog().cache().requireIntact();
     int n = run(call, queue, max);
-    return n + Flows.step(call, queue, max); // at least all that this run has caused
+    n += Flows.step(call, queue, max); // at least all that this run has caused
+    MovingJobs.settle(call, queue);
+    return n;
   }
 
   @Override

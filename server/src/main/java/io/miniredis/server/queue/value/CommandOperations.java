@@ -4,6 +4,7 @@ import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.changelog.Effects;
 import io.miniredis.server.value.bytes.Slice;
 import java.util.Objects;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +25,7 @@ public final class CommandOperations {
     if (implicit == null) {
       call.put(1, new QueueValue(options));
     } else {
+      admitOrder(call, implicit, options);
       implicit.options(options);
       implicit.create();
     }
@@ -32,8 +34,16 @@ public final class CommandOperations {
 
   public static void alter(Call call, QueueValue queue, QueueOptions options) {
     requireCommand(call, "Q.ALTER");
+    admitOrder(call, queue, options);
     queue.options(options);
     logCommand(call);
+  }
+
+  /** Another order needs a copy of the queue. */
+  private static void admitOrder(Call call, QueueValue queue, QueueOptions options) {
+    if (options.order() != queue.options().order()) {
+      call.memory().admitWhole(queue);
+    }
   }
 
   /**
@@ -45,9 +55,13 @@ public final class CommandOperations {
   public static long purge(
       Call call, QueueValue queue, @Nullable JobState state, @Nullable Slice group) {
     requireCommand(call, "Q.PURGE");
-    long n = 0;
+    Predicate<JobState> isPurged = each -> state == null ? each != JobState.LEASED : each == state;
+    long n = group == null ? queue.dropJobsOnDisk(isPurged) : 0;
+    if (n > 0) {
+      call.block().changedAllParts(1, QueueValue.TYPE); // those who wait for one of them
+    }
     for (JobState each : JobState.values()) {
-      if (state == null ? each != JobState.LEASED : each == state) {
+      if (isPurged.test(each)) {
         n += queue.purge(each, group, job -> ResultWaiters.wake(call, job));
       }
     }

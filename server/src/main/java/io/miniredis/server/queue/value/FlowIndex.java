@@ -504,15 +504,14 @@ public final class FlowIndex {
   public Collection<Line> readyLines() {
     if (!linesUpReady) {
       linesUpReady = true;
-      jobs.forEach(
-          JobState.READY,
-          0,
-          Integer.MAX_VALUE,
-          job -> {
-            if (job.flow().number() != 0) {
-              lineUp(job);
-            }
-          });
+      List<QueueJob> ready = new ArrayList<>();
+      jobs.forEach(job -> {
+        if (job.state == JobState.READY && job.flow().number() != 0) {
+          ready.add(job);
+        }
+      });
+      ready.sort(Comparator.comparingLong(QueueJob::rank));
+      ready.forEach(this::lineUp);
     }
     return ready.values();
   }

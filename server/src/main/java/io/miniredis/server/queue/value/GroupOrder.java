@@ -3,6 +3,7 @@ package io.miniredis.server.queue.value;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /** Lists the jobs of one group in order, which the group's own rings do not keep. */
@@ -22,12 +23,30 @@ public final class GroupOrder {
   private GroupOrder() {}
 
   /**
-   * The jobs in a state: ready ones in the order of their delivery, dead ones in that of their
-   * deaths, the others by their times.
+   * The jobs in memory in a state: ready ones in the order of their delivery, dead ones in that of
+   * their deaths, the others by their times.
    */
   public static List<QueueJob> inState(QueueOptions options, JobGroup group, JobState state) {
     Comparator<QueueJob> order = state == JobState.READY ? ofDelivery(options) : BY_RANK;
     return sorted(group, job -> job.state == state, order.thenComparingLong(QueueJob::putAt));
+  }
+
+  /** Visits a page of all the jobs in a state, in that order. Those on disk are copies. */
+  public static void forEach(
+      QueueValue queue,
+      JobGroup group,
+      JobState state,
+      long start,
+      long count,
+      Consumer<QueueJob> visitor) {
+    List<QueueJob> inMemory = inState(queue.options(), group, state);
+    JobPager page = new JobPager(state, start, count, visitor);
+    ColdGroup onDisk = group.line.cold;
+    if (onDisk == null || state == JobState.LEASED || state == JobState.SUSPENDED) {
+      inMemory.forEach(page);
+    } else {
+      onDisk.forEach(queue.jobs.groups().lineOrder(), state, inMemory, page);
+    }
   }
 
   private static Comparator<QueueJob> ofDelivery(QueueOptions options) {

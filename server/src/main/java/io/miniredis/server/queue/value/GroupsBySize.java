@@ -2,6 +2,7 @@ package io.miniredis.server.queue.value;
 
 import io.miniredis.server.value.HeapSize;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -10,9 +11,12 @@ import org.jspecify.annotations.Nullable;
  * The groups that have jobs, sorted by their number, so that the largest are found without a scan.
  * A size changes by one at a time. So one swap with the first or last group of the same size keeps
  * the array sorted.
+ *
+ * <p>Sizes beyond a bound count as equal, or a large group would take memory for each job on disk.
  */
 final class GroupsBySize {
   private static final int MIN_CAPACITY = 4;
+  private static final int MAX_SIZE = 4096;
 
   private @Nullable JobGroup[] sorted = new JobGroup[MIN_CAPACITY]; // the largest first
   private int[] largerThan = new int[MIN_CAPACITY]; // by size: the number of larger groups
@@ -20,6 +24,9 @@ final class GroupsBySize {
   /** Counts a job that joins a group. */
   void grow(JobGroup group) {
     int size = group.members++;
+    if (size >= MAX_SIZE) {
+      return;
+    }
     if (size == largerThan.length) {
       largerThan = Arrays.copyOf(largerThan, 2 * size);
     }
@@ -37,6 +44,9 @@ final class GroupsBySize {
   /** Counts a job that leaves a group. */
   void shrink(JobGroup group) {
     int size = --group.members;
+    if (size >= MAX_SIZE) {
+      return;
+    }
     int index = --largerThan[size];
     swap(group, index);
     if (size == 0) {
@@ -64,8 +74,11 @@ final class GroupsBySize {
 
   /** Up to {@code count} groups, the largest first. */
   List<JobGroup> largest(int count) {
-    return Arrays.stream(sorted, 0, Math.min(count, largerThan[0]))
+    int unsorted = largerThan.length < MAX_SIZE ? 0 : largerThan[MAX_SIZE - 1];
+    return Arrays.stream(sorted, 0, Math.max(unsorted, Math.min(count, largerThan[0])))
         .map(Objects::requireNonNull)
+        .sorted(Comparator.comparingInt(group -> -group.members))
+        .limit(count)
         .toList();
   }
 

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 /** The jobs of a queue that have the same group name. {@link JobGroups} has the rules. */
 public final class JobGroup extends RecordTable.Holder {
   private static final int OBJECT_BYTES = 88;
+  private static final int MAX_THAWED_DEAD = 64;
   static final long NO_BACKLOG = Long.MAX_VALUE;
 
   final JobLine line = new JobLine();
@@ -126,15 +127,30 @@ public final class JobGroup extends RecordTable.Holder {
    */
   public @Nullable QueueJob blocker(QueueOptions options) {
     WaitReason reason = waitsFor(options);
-    JobMembership first =
-        reason == WaitReason.DEAD
-            ? others
-            : reason == WaitReason.LEASE
-                    || reason == WaitReason.RETRY
-                    || reason == WaitReason.SUSPENSION
-                ? active
-                : null;
-    return first == null ? null : first.job;
+    if (reason == WaitReason.DEAD) {
+      QueueJob last = lastDead();
+      if (line.cold != null) {
+        line.cold.thawDeadAfter(last == null ? Long.MIN_VALUE : last.due);
+      }
+      return lastDead();
+    }
+    if (reason == WaitReason.RETRY && active == null && line.cold != null) {
+      line.cold.thawRetrying();
+    }
+    boolean isActive =
+        reason == WaitReason.LEASE || reason == WaitReason.RETRY || reason == WaitReason.SUSPENSION;
+    return isActive && active != null ? active.job : null;
+  }
+
+  /** The job in memory that has died last. It is near the front: only thawed ones come before. */
+  private @Nullable QueueJob lastDead() {
+    QueueJob last = null;
+    JobMembership m = others;
+    for (int i = 0; i < MAX_THAWED_DEAD && m != null && m.place == Place.DEAD; i++) {
+      last = last == null || m.job.due > last.due ? m.job : last;
+      m = m.next == others ? null : m.next;
+    }
+    return last;
   }
 
   /** The ready job at the front of the group; null if there is none. */
@@ -175,17 +191,17 @@ public final class JobGroup extends RecordTable.Holder {
    * must re-evaluate it.
    */
   boolean mayWait() {
-    return active != null || dead > 0 || hold != null || suspects != null;
+    return !isIdle() || dead > 0 || hold != null || suspects != null;
   }
 
   /** Whether the group has no job in progress: none is leased, suspended or waiting for a retry. */
   boolean isIdle() {
-    return active == null;
+    return active == null && retrying == 0;
   }
 
   /** Whether the group can be deleted: it has no jobs, and is neither paused nor rate-limited. */
   boolean isUnused() {
-    return active == null && others == null && hold == null;
+    return active == null && others == null && hold == null && line.cold == null;
   }
 
   @Nullable JobLine suspects() {
@@ -207,8 +223,8 @@ public final class JobGroup extends RecordTable.Holder {
   }
 
   /**
-   * Visits the group's jobs, except for pending replacements of leased jobs. The visitor must not
-   * change the queue.
+   * Visits the group's jobs in memory, except for pending replacements of leased jobs. The visitor
+   * must not change the queue.
    */
   public void forEach(Consumer<QueueJob> visitor) {
     forEach(active, visitor);
@@ -223,8 +239,18 @@ public final class JobGroup extends RecordTable.Holder {
     }
   }
 
+  /** Whether {@link #forEach} visits all its jobs. */
+  public boolean isInMemory() {
+    return line.cold == null;
+  }
+
   void add(JobMembership member) {
     count(member.place, 1);
+    link(member);
+  }
+
+  /** Adds a member that is counted already to its ring. */
+  void link(JobMembership member) {
     boolean isActive =
         member.place == Place.LEASED
             || member.place == Place.RETRYING
@@ -244,6 +270,11 @@ public final class JobGroup extends RecordTable.Holder {
 
   void remove(JobMembership member) {
     count(member.place, -1);
+    unlink(member);
+  }
+
+  /** Takes a member out of its ring, but not out of the counts. */
+  void unlink(JobMembership member) {
     JobMembership next = member.next == member ? null : member.next;
     active = active == member ? next : active;
     others = others == member ? next : others;
@@ -253,7 +284,7 @@ public final class JobGroup extends RecordTable.Holder {
     member.next = member;
   }
 
-  private void count(Place place, int change) {
+  void count(Place place, int change) {
     switch (place) {
       case OFFERED, IN_LINE -> ready += change;
       case SCHEDULED -> scheduled += change;

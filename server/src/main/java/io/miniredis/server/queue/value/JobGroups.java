@@ -132,6 +132,22 @@ final class JobGroups {
     settle(member.group, null);
   }
 
+  /** Removes all jobs on disk from a group. */
+  void dropCold(JobGroup group) {
+    ColdGroup part = Objects.requireNonNull(group.line.cold);
+    group.line.cold = null;
+    withDead -= Math.min(1, group.count(JobState.DEAD));
+    group.count(Place.IN_LINE, -part.line.byNumber.size());
+    group.count(Place.RETRYING, -part.retrying);
+    group.count(Place.SCHEDULED, part.retrying - part.delayed.size());
+    group.count(Place.DEAD, -part.dead.size());
+    withDead += Math.min(1, group.count(JobState.DEAD));
+    for (int i = 0; i < part.size(); i++) {
+      bySize.shrink(group);
+    }
+    settle(group, null);
+  }
+
   /**
    * Changes a job's place within its group, and updates the counters. The caller must {@link
    * #settle} the group.
@@ -266,12 +282,13 @@ final class JobGroups {
 
   // ---- offers
 
-  private QueueOrder lineOrder() {
+  QueueOrder lineOrder() {
     return jobs.options().ordersGroups() ? QueueOrder.FIFO : jobs.ready.order();
   }
 
   private void enqueue(JobMembership member, JobLine line, boolean isNext) {
     line.add(member.job, isNext && lineOrder() != QueueOrder.LIFO);
+    jobs.arrived(member.job);
     move(member, Place.IN_LINE);
   }
 
@@ -310,7 +327,7 @@ final class JobGroups {
     }
   }
 
-  private void account(JobGroup group) {
+  void account(JobGroup group) {
     long now = group.bytes();
     bytes += now - group.accountedBytes;
     group.accountedBytes = now;
@@ -503,7 +520,7 @@ final class JobGroups {
       if (suspects != null) {
         page.walk(suspects, true);
       }
-      page.walk(group.line, true);
+      ColdList.walk(group.line, group.line.onDisk(), true, page);
     }
   }
 

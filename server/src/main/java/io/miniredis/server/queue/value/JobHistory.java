@@ -488,4 +488,9 @@ public final class JobHistory {
       }
     }
   }
+
+  /** Whether any id is kept for DEDUP. */
+  boolean hasIds() {
+    return ids != null && !ids.isEmpty();
+  }
 }

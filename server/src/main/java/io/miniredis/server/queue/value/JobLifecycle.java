@@ -2,7 +2,9 @@ package io.miniredis.server.queue.value;
 
 import io.miniredis.server.value.bytes.Slice;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The only class that changes a job. It lets a running snapshot save the job first, and keeps the
@@ -91,6 +93,72 @@ final class JobLifecycle {
     if (jobs.flows != null) {
       jobs.flows.index().resumeDeliveries();
     }
+  }
+
+  // ---- moving to disk and back, which changes no count
+
+  /** Takes a job out of memory. The object must not be used afterwards. */
+  void freeze(QueueJob job) {
+    jobs.byId.remove(job); // first, since a running snapshot saves it then
+    JobMembership member = job.member();
+    if (member != null && job.waitsForGroup()) {
+      member.group.line.remove(job);
+    } else {
+      jobs.ready.leaveList(job);
+    }
+    if (member != null) {
+      member.group.unlink(member);
+      jobs.groups().account(member.group);
+    }
+    JobAttributes.stopExpiry(job);
+    LetterIndex letters = job.origin() == null ? null : jobs.letters();
+    if (letters != null) {
+      letters.unlink(job);
+    }
+    jobs.countBytes(job, -1);
+    job.ended = true;
+  }
+
+  /** Puts a job from the disk where it was. */
+  void thaw(ColdRecord record) {
+    ColdJobs cold = Objects.requireNonNull(jobs.cold);
+    QueueJob job = record.job();
+    JobMembership member = job.member();
+    job.thawed = true;
+    jobs.byId.insert(job);
+    jobs.countBytes(job, 1);
+    if (job.state == JobState.DELAYED) {
+      cold.delayed.add(job, record.arrival());
+    } else if (job.state == JobState.DEAD) {
+      cold.dead.successorOf(job).precededBy(job);
+    } else if (member == null) {
+      jobs.ready.thawed(job, cold.ready);
+    } else {
+      member.group.line.thawed(job);
+    }
+    if (member != null) {
+      member.group.link(member);
+      jobs.groups().account(member.group);
+    }
+    attributes.updateExpiry(job);
+    LetterIndex letters = job.origin() == null ? null : jobs.letters();
+    if (letters != null) {
+      letters.link(job, record.serial());
+    }
+  }
+
+  /** Sets the state of a job that was just read from the disk. */
+  static void recreate(QueueJob job, JobState state, boolean throttled, boolean scheduled) {
+    job.state = state;
+    job.throttled = throttled;
+    job.scheduled = scheduled;
+  }
+
+  /** Sets the optional parts of a job that was just read from the disk. */
+  static void recreate(
+      QueueJob job, @Nullable QueueConsumer consumer, @Nullable JobDetails details) {
+    job.consumer = consumer;
+    job.details = details;
   }
 
   // ---- becoming ready, delayed, suspended or dead
@@ -247,6 +315,7 @@ final class JobLifecycle {
     jobs.count(job, 1);
     scheduled(job, state == JobState.DELAYED && job.deliveries == 0 && !job.throttled);
     attributes.updateExpiry(job);
+    jobs.arrived(job);
   }
 
   private void scheduled(QueueJob job, boolean on) {
@@ -318,7 +387,7 @@ final class JobLifecycle {
   }
 
   /** Gives a job that has just been added the deliveries that it had before. */
-  void restoreDeliveries(QueueJob job, int count, long last) {
+  static void restoreDeliveries(QueueJob job, int count, long last) {
     job.deliveries = count;
     job.delivery = last;
   }

@@ -1,5 +1,6 @@
 package io.miniredis.server.queue.value;
 
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,6 +11,7 @@ final class JobLine extends QueueNode {
   private static final int OBJECT_BYTES = 48;
 
   @Nullable QueueJob offered;
+  @Nullable ColdGroup cold; // null unless the group has jobs on disk, and in a line of suspects
   private @Nullable QueueHeap heap; // the list by priority, in a priority queue
   private @Nullable StartedJobs started;
 
@@ -18,16 +20,30 @@ final class JobLine extends QueueNode {
   }
 
   boolean isEmpty() {
-    return offered == null && isAlone();
+    return offered == null && !hasWaiting();
+  }
+
+  private boolean hasWaiting() {
+    return !isAlone() || (cold != null && cold.line.byNumber.size() > 0);
+  }
+
+  @Nullable ColdList onDisk() {
+    return cold == null ? null : cold.line;
   }
 
   /** The job at the front of the list; null if it is empty. */
   @Nullable QueueJob head() {
+    if (cold != null) {
+      cold.line.thawFirst();
+    }
     return after instanceof QueueJob job ? job : null;
   }
 
   /** The waiting job that this queue order would deliver next; null if there is none. */
   @Nullable QueueJob next(QueueOrder order) {
+    if (cold != null) {
+      cold.line.thawNext(order, heap);
+    }
     return switch (order) {
       case FIFO -> head();
       case LIFO -> before instanceof QueueJob job ? job : null;
@@ -58,8 +74,11 @@ final class JobLine extends QueueNode {
 
   /** Adds a job at the front or the end, adjusting its sequence number to keep the list sorted. */
   void add(QueueJob job, boolean atFront) {
-    if (!isAlone()) {
-      job.due = atFront ? Math.min(job.due, after.due - 1) : Math.max(job.due, before.due + 1);
+    if (hasWaiting()) {
+      job.due =
+          atFront
+              ? Math.min(job.due, ColdList.firstNumber(this, onDisk()) - 1)
+              : Math.max(job.due, ColdList.lastNumber(this, onDisk()) + 1);
     }
     insert(job, atFront ? after : this);
   }
@@ -67,6 +86,11 @@ final class JobLine extends QueueNode {
   /** Appends a job with its saved sequence number. The list must be sorted afterwards. */
   void restore(QueueJob job) {
     insert(job, this);
+  }
+
+  /** Puts a job from the disk back in its place. */
+  void thawed(QueueJob job) {
+    insert(job, Objects.requireNonNull(onDisk()).successorOf(job));
   }
 
   private void insert(QueueJob job, QueueNode successor) {
@@ -81,6 +105,9 @@ final class JobLine extends QueueNode {
   }
 
   void remove(QueueJob job) {
+    if (cold != null) {
+      cold.line.leaving(job);
+    }
     job.leave();
     unrank(job);
     if (heap != null && job instanceof QueueJob.Prioritized prioritized) {

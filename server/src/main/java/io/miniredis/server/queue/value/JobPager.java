@@ -53,6 +53,11 @@ final class JobPager implements Consumer<QueueJob> {
     return left == 0;
   }
 
+  /** A pager that passes on as many jobs as this one may need, to a visitor that adds others. */
+  JobPager feeding(Consumer<QueueJob> merge) {
+    return new JobPager(state, 0, skip + Math.min(left, Long.MAX_VALUE - skip), merge);
+  }
+
   /**
    * Feeds the jobs of a linked list to this pager, until the page is full or the list ends.
    *

@@ -20,6 +20,8 @@ record JobPurge(QueueJobs jobs) {
    * pending replacements of removed leased jobs take their places.
    */
   int purge(JobState state, Consumer<QueueJob> visitor) {
+    int all = jobs.count(state);
+    purgeOnDisk(state, null, visitor);
     int n = jobs.count(state);
     boolean opensGroups = jobs.groupsIfAny() != null && state != JobState.READY;
     if (n > 0 && (opensGroups || n < jobs.size() / REBUILT_SHARE)) {
@@ -49,19 +51,27 @@ record JobPurge(QueueJobs jobs) {
       jobs.byId = rest;
       addSuccessors(succeeded);
     }
-    return n;
+    return all;
+  }
+
+  private void purgeOnDisk(JobState state, @Nullable JobGroup group, Consumer<QueueJob> visitor) {
+    if (jobs.cold != null) {
+      new ColdPurge(jobs, jobs.cold).purge(state, group, job -> removeAll(List.of(job), visitor));
+    }
   }
 
   /**
    * Removes a group's jobs in a state, passes them to {@code visitor}, and returns their number.
    */
   int purge(JobState state, JobGroup group, Consumer<QueueJob> visitor) {
+    int all = group.count(state);
+    purgeOnDisk(state, group, visitor);
     List<QueueJob> found = new ArrayList<>(group.count(state));
     if (group.count(state) > 0) {
       group.forEach(new JobPager(state, 0, Long.MAX_VALUE, found::add));
     }
     removeAll(found, visitor);
-    return found.size();
+    return all;
   }
 
   /**

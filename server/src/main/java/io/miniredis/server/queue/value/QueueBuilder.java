@@ -1,6 +1,7 @@
 package io.miniredis.server.queue.value;
 
 import io.miniredis.server.value.bytes.Slice;
+import io.miniredis.server.value.cache.Overflow;
 import io.miniredis.server.value.table.PackedRecord;
 import io.miniredis.server.value.table.Recycler;
 import java.util.ArrayList;
@@ -13,10 +14,7 @@ final class QueueBuilder implements QueueVisitor {
   private static final long NOW = 0; // before any time in the input
 
   private static final Comparator<QueueJob> BY_TIME =
-      Comparator.<QueueJob>comparingLong(job -> job.due)
-          .thenComparingLong(QueueJob::putAt)
-          .thenComparingInt(job -> job.id(new Slice()).length())
-          .thenComparing(job -> job.id(new Slice()), Slice::compare);
+      Comparator.comparingLong(QueueJob::due).thenComparing(DelayedJobs.BY_PUT);
 
   private final List<QueueJob> timed = new ArrayList<>(); // of an unordered queue
   private QueueValue queue = new QueueValue(QueueOptions.DEFAULT);
@@ -25,8 +23,10 @@ final class QueueBuilder implements QueueVisitor {
   private boolean unordered;
   private final int expected;
 
+  private final Overflow overflow;
+
   QueueBuilder() {
-    this(0);
+    this(0, Overflow.NEVER);
   }
 
   /**
@@ -34,18 +34,57 @@ final class QueueBuilder implements QueueVisitor {
    *
    * @param expected the number of jobs with client-chosen ids for which to reserve capacity
    */
-  QueueBuilder(int expected) {
+  QueueBuilder(int expected, Overflow overflow) {
+    this.overflow = overflow;
     this.expected = expected;
   }
 
   /** Returns the queue. The builder must not be used afterwards. */
   QueueValue build() {
+    endJob();
     queue.image().sort();
     if (unordered) {
       timed.sort(BY_TIME);
-      timed.forEach(job -> queue.jobs().timed(job, job.due, NOW));
+      timed.forEach(this::schedule);
     }
     return buildInOrder();
+  }
+
+  private void schedule(QueueJob job) {
+    ColdJobs cold = queue.jobs.cold;
+    if (cold != null && job.state == JobState.DELAYED) {
+      cold.delayed.add(job, job.putAt());
+    } else {
+      queue.jobs.timed(job, job.due, NOW);
+    }
+  }
+
+  /** Moves the last job out of memory if that is short, now that it has all its attributes. */
+  private void endJob() {
+    QueueJobs jobs = queue.jobs;
+    QueueJob job = last;
+    last = null;
+    if (job == null
+        || !jobs.isIndexed(job)
+        || !(job.isWaiting() || job.state == JobState.DEAD)
+        || job.hasFlow()
+        || overflow.surplus(jobs.movableBytes(), queue.bytes()) <= 0) {
+      return;
+    }
+    if (job.state == JobState.DELAYED && unordered) {
+      timed.removeLast();
+    }
+    if (overflow.cache() == null) {
+      jobs.lifecycle.remove(job, JobOutcome.DISCARDED);
+      return;
+    }
+    ColdJobs cold = jobs.mover.begin(overflow);
+    if (job.state == JobState.DELAYED && unordered) {
+      schedule(job);
+    }
+    if (jobs.mover.canFreeze(job)) {
+      cold.freeze(job);
+    }
   }
 
   /** As {@link #build}, for an image that was in order. */
@@ -67,6 +106,7 @@ final class QueueBuilder implements QueueVisitor {
   /** Adds a copy of a job. */
   @Override
   public void job(QueueJob job) {
+    endJob();
     if (job == successor) {
       succeed(job.recordForCopy(), job.priority(), job.due);
       return;
@@ -102,6 +142,7 @@ final class QueueBuilder implements QueueVisitor {
       long due,
       long putAt,
       byte @Nullable [] error) {
+    endJob();
     byte[] record = QueueJob.record(id, payload, putAt, Recycler.NONE);
     if (queue.find(id) == null) {
       add(record, state, deliveries, delivery, priority, due, error);
@@ -130,7 +171,7 @@ final class QueueBuilder implements QueueVisitor {
     QueueJobs jobs = queue.jobs();
     QueueJob job = jobs.lifecycle.add(record, priority);
     last = job;
-    jobs.lifecycle.restoreDeliveries(job, deliveries, delivery);
+    JobLifecycle.restoreDeliveries(job, deliveries, delivery);
     if (error != null) {
       jobs.lifecycle.attributes.error(job, error);
     }

@@ -20,7 +20,7 @@ final class QueueDecoder {
 
   static QueueValue read(ModuleInput in) throws IOException {
     in.requireVersion(QueueFormat.VERSION, QueueFormat.VERSION);
-    QueueBuilder queue = new QueueBuilder();
+    QueueBuilder queue = new QueueBuilder(0, in.overflow());
     QueueDecoder decoder = new QueueDecoder(in);
     try {
       int item = decoder.readQueue(queue);

@@ -2,6 +2,9 @@ package io.miniredis.server.queue.value;
 
 import io.miniredis.server.value.TimeShift;
 import io.miniredis.server.value.bytes.Slice;
+import io.miniredis.server.value.cache.CacheArea;
+import io.miniredis.server.value.cache.Overflow;
+import io.miniredis.server.value.cache.SpooledOutput;
 import io.miniredis.server.value.module.Hasher;
 import io.miniredis.server.value.module.ModuleOutput;
 import io.miniredis.server.value.table.SnapshotIterator;
@@ -21,7 +24,13 @@ public record QueueImage(QueueValue queue) {
   }
 
   SnapshotIterator saveInSteps(ModuleOutput out, Runnable atEnd) {
-    return walk(new QueueEncoder(out, atEnd));
+    CacheArea area = queue.cacheArea();
+    if (area == null) {
+      return walk(new QueueEncoder(out, atEnd));
+    }
+    SpooledOutput spool = new SpooledOutput(out, area.cache());
+    return new ColdSnapshotIterator(
+        walk(new QueueEncoder(spool, () -> {})), spool, area, new QueueEncoder(out, atEnd));
   }
 
   void hash(Hasher out, long seed) {
@@ -29,20 +38,27 @@ public record QueueImage(QueueValue queue) {
   }
 
   SnapshotIterator hashInSteps(Hasher out, long seed) {
-    return walk(new QueueHasher(out, seed));
+    CacheArea area = queue.cacheArea();
+    QueueHasher hasher = new QueueHasher(out, seed);
+    return area == null ? walk(hasher) : new ColdSnapshotIterator(walk(hasher), null, area, hasher);
   }
 
   /** Returns an independent queue, including leases. */
   QueueValue copy() {
-    QueueBuilder copy = new QueueBuilder(queue.jobs.named());
+    QueueBuilder copy = new QueueBuilder(queue.jobs.named(), overflowOfCopy());
     show(copy);
     return copy.buildInOrder();
   }
 
   QueueValue shifted(TimeShift shift) {
-    ShiftedQueueBuilder builder = new ShiftedQueueBuilder(shift);
+    ShiftedQueueBuilder builder = new ShiftedQueueBuilder(shift, overflowOfCopy());
     show(builder);
     return builder.build();
+  }
+
+  private Overflow overflowOfCopy() {
+    CacheArea area = queue.cacheArea();
+    return area == null ? Overflow.NEVER : Overflow.into(area.cache());
   }
 
   /** Passes everything to a visitor at once, with the jobs in order, state by state. */
@@ -69,8 +85,9 @@ public record QueueImage(QueueValue queue) {
   }
 
   /**
-   * Returns an iterator that passes everything to a visitor in steps and in no particular order, as
-   * it is now, while commands change the queue. Options and counters are passed at once.
+   * Returns an iterator that passes all that is in memory to a visitor, in steps and in no
+   * particular order, as it is now, while commands change the queue. Options and counters are
+   * passed at once.
    */
   public SnapshotIterator walk(QueueVisitor image) {
     showHead(image, QueueVisitor.UNORDERED);
@@ -122,6 +139,15 @@ public record QueueImage(QueueValue queue) {
   }
 
   private void show(QueueJob job, QueueVisitor image) {
+    showAlone(job, queue.jobs.guarded.contains(job), image);
+    QueueJob next = job.successor();
+    if (next != null) {
+      show(next, image);
+    }
+  }
+
+  /** Passes a job and its attributes, without its successor. */
+  static void showAlone(QueueJob job, boolean isGuarded, QueueVisitor image) {
     image.job(job);
     QueueConsumer consumer = job.consumer;
     if (consumer != null && job.isHeld()) {
@@ -133,16 +159,12 @@ public record QueueImage(QueueValue queue) {
     if (job.resets) {
       image.attribute(JobAttribute.RESET, new Slice());
     }
-    if (queue.jobs.guarded.contains(job)) {
+    if (isGuarded) {
       image.attribute(JobAttribute.GUARDED, new Slice());
     }
     JobDetails details = job.details;
     if (details != null) {
       details.show(job, image);
-      QueueJob next = details.successor;
-      if (next != null) {
-        show(next, image);
-      }
     }
   }
 }

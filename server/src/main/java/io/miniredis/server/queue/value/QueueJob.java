@@ -34,6 +34,7 @@ public class QueueJob extends QueueNode {
   boolean scheduled; // put with a delay that is not over
   boolean throttled; // postponed, by its consumer or during its turn in its group
   boolean ended;
+  boolean thawed; // has been on disk, so a scan of the ids may have missed it
   boolean resets; // of a successor: it inherits nothing from a failed delivery
 
   /** A job in a priority queue. */

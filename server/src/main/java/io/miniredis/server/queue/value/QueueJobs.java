@@ -1,14 +1,18 @@
 package io.miniredis.server.queue.value;
 
 import io.miniredis.server.value.bytes.Slice;
+import io.miniredis.server.value.cache.RecordFiles;
 import io.miniredis.server.value.table.Recycler;
 import java.util.Arrays;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The jobs of a queue. Each is in an index by id, and in one place by state: with the {@link
  * ReadyJobs}, in a timer wheel if it is delayed, leased or suspended, or in the list of the dead.
+ * The {@link ColdJobs} are counted here, and otherwise absent until they are needed.
  */
 final class QueueJobs {
   private static final long MAX_INDEX_BYTES = 256; // per job; tables outlast a backlog
@@ -18,6 +22,9 @@ final class QueueJobs {
   JobIndex byId = new JobIndex();
   final ReadyJobs ready;
   final JobLifecycle lifecycle = new JobLifecycle(this);
+  final ColdMover mover = new ColdMover(this);
+  @Nullable ColdJobs cold; // null until memory gets short
+  long nextColdLocation; // 0 if it never was
   private final Slice idView = new Slice(); // cleared after use, or it would keep a record alive
   private final QueueNode dead = QueueNode.end();
   private final int[] counts = new int[JobState.values().length];
@@ -33,6 +40,7 @@ final class QueueJobs {
   final GuardedJobs guarded = new GuardedJobs();
   private long bytes;
   private long waitingBytes; // the part of it that ready and delayed jobs take
+  private long deadBytes;
   long clock; // the last logged tick: ready and dead jobs get the same numbers on every server
 
   Recycler recycler = Recycler.NONE;
@@ -80,6 +88,7 @@ final class QueueJobs {
         + (w == null ? 0 : w.bytes())
         + (letters == null ? 0 : letters.bytes())
         + guarded.bytes()
+        + (cold == null ? 0 : cold.bytes())
         + (flows == null ? 0 : flows.bytes())
         + (consumers == null ? 0 : consumers.bytes())
         + (g == null ? 0 : g.bytes());
@@ -95,8 +104,14 @@ final class QueueJobs {
         byId.bytes()
             + ready.heapBytes()
             + (wheel == null ? 0 : wheel.bytes())
+            + (cold == null ? 0 : cold.delayed.bytes())
             + (groups == null ? 0 : groups.bytes());
     return waitingBytes + Math.min(indexes, MAX_INDEX_BYTES * waiting);
+  }
+
+  /** The heap size of the jobs whose states let them move to disk. */
+  long movableBytes() {
+    return waitingBytes + deadBytes;
   }
 
   /** Adds a job to the heap size, or with -1 takes it away. */
@@ -104,6 +119,7 @@ final class QueueJobs {
     long size = sign * job.bytes();
     bytes += size;
     waitingBytes += job.isWaiting() ? size : 0;
+    deadBytes += job.state == JobState.DEAD ? size : 0;
   }
 
   /** The number of jobs whose id was chosen by the client. */
@@ -120,6 +136,18 @@ final class QueueJobs {
     counts[job.state.ordinal()] += sign;
   }
 
+  /** Takes jobs on disk from the count of their state. */
+  void uncount(JobState state, int dropped) {
+    counts[state.ordinal()] -= dropped;
+  }
+
+  /** Notes a job that has come to a place from which it may move to disk. */
+  void arrived(QueueJob job) {
+    if (cold != null && !restoring) {
+      cold.arrived(job);
+    }
+  }
+
   int size() {
     return Arrays.stream(counts).sum();
   }
@@ -132,13 +160,18 @@ final class QueueJobs {
     return scheduled;
   }
 
-  /** Returns the job with this id, or null. */
+  /** Returns the job with this id, or null. It is in memory then. */
   @Nullable QueueJob find(Slice id) {
-    return byId.find(id);
+    QueueJob job = byId.find(id);
+    return job != null || cold == null ? job : cold.find(id);
   }
 
   long nextFreeId(long last) {
-    return byId.nextFree(last);
+    long free = byId.nextFree(last);
+    while (cold != null && cold.hasId(free)) {
+      free = byId.nextFree(free);
+    }
+    return free;
   }
 
   /**
@@ -157,20 +190,48 @@ final class QueueJobs {
     if (state == JobState.READY) {
       ready.forEach((int) (start + length), page);
     } else if (state == JobState.DEAD) {
-      page.walk(dead, true);
+      ColdList.walk(dead, cold == null ? null : cold.dead, true, page);
+    } else if (state == JobState.DELAYED && cold != null) {
+      cold.delayed.forEach(w, page);
     } else if (w != null) {
       w.forEach(page);
     }
   }
 
-  /** Visits all jobs, in no order. */
+  /** Visits all jobs in memory, in no order. */
   void forEach(Consumer<QueueJob> visitor) {
     byId.forEach(visitor);
   }
 
-  /** Visits the jobs of one step of a scan, and returns the next cursor; 0 at the end. */
-  long scan(long cursor, Consumer<QueueJob> visitor) {
-    return byId.scan(cursor, visitor);
+  /**
+   * Visits the jobs of one step of a scan, and returns the next cursor; 0 at the end. The jobs that
+   * were never on disk come first, then the files, to whose end any job moves. The last step has
+   * those that have returned from there, since they may have passed the cursor.
+   *
+   * @param hasMore whether the step may visit another job on disk
+   */
+  long scan(long cursor, Consumer<QueueJob> visitor, BooleanSupplier hasMore) {
+    if (cursor < RecordFiles.END) {
+      long next = byId.scan(cursor, job -> visitIf(!job.thawed, job, visitor));
+      return next == 0 && nextColdLocation != 0 ? RecordFiles.END : next;
+    }
+    Predicate<QueueJob> step =
+        job -> {
+          visitor.accept(job);
+          return hasMore.getAsBoolean();
+        };
+    long next = cold == null ? RecordFiles.END : cold.scan(cursor - RecordFiles.END, step);
+    if (next < RecordFiles.END) {
+      return RecordFiles.END + next;
+    }
+    byId.forEach(job -> visitIf(job.thawed, job, visitor));
+    return 0;
+  }
+
+  private static void visitIf(boolean wanted, QueueJob job, Consumer<QueueJob> visitor) {
+    if (wanted) {
+      visitor.accept(job);
+    }
   }
 
   /** The dead letters; null if there are none. */
@@ -181,9 +242,17 @@ final class QueueJobs {
   void countLetter(QueueJob job, int change) {
     JobOrigin origin = job.origin();
     if (origin != null) {
-      LetterIndex counted = letters == null ? new LetterIndex() : letters;
+      LetterIndex counted = letters == null ? new LetterIndex(this) : letters;
       counted.count(job, origin, change);
       letters = counted.total() == 0 ? null : counted;
+    }
+  }
+
+  /** Takes dead letters on disk from the counts. */
+  void uncountLetters(String origin, int dropped) {
+    if (letters != null) {
+      letters.count(origin, -dropped);
+      letters = letters.total() == 0 ? null : letters;
     }
   }
 
@@ -196,7 +265,7 @@ final class QueueJobs {
    * Whether the job's id leads to it. That of a successor leads to the job that it will replace.
    */
   boolean isIndexed(QueueJob job) {
-    QueueJob found = find(job.id(idView));
+    QueueJob found = byId.find(job.id(idView));
     idView.clear();
     return found == job;
   }
@@ -225,9 +294,16 @@ final class QueueJobs {
     }
   }
 
+  ColdList newColdList(ColdJobs part) {
+    return new ColdList(part, dead);
+  }
+
   /** Appends a job to the dead. Its number encodes the time of its death. */
   void addDead(QueueJob job) {
-    job.due = Math.max(dead.before.due + 1, clock * NUMBERS_PER_MILLI);
+    job.due =
+        Math.max(
+            ColdList.lastNumber(dead, cold == null ? null : cold.dead) + 1,
+            clock * NUMBERS_PER_MILLI);
     dead.precededBy(job);
   }
 
@@ -238,6 +314,9 @@ final class QueueJobs {
 
   /** The job that died first; null if there is none. */
   @Nullable QueueJob firstDead() {
+    if (cold != null) {
+      cold.dead.thawFirst();
+    }
     return dead.isAlone() ? null : (QueueJob) dead.after;
   }
 
@@ -278,9 +357,13 @@ final class QueueJobs {
 
   // ---- time
 
-  /** Adds a node to the timer wheel. */
+  /** Adds a node to the timer wheel, or to the {@link DelayedJobs}. */
   void timed(QueueNode node, long due, long now) {
     node.due = due;
+    if (cold != null && node instanceof QueueJob job && job.state == JobState.DELAYED) {
+      cold.delayed.addLatest(job);
+      return;
+    }
     TimerWheel w = wheel;
     if (w == null) {
       w = new TimerWheel(now);
@@ -294,7 +377,16 @@ final class QueueJobs {
    */
   long nextDue() {
     TimerWheel w = wheel;
-    return Math.min(w == null ? Long.MAX_VALUE : w.next(), ready.endOfSpacing());
+    long next = Math.min(w == null ? Long.MAX_VALUE : w.next(), ready.endOfSpacing());
+    return cold == null ? next : Math.min(next, cold.nextDue());
+  }
+
+  /** Moves up to {@code max} delayed jobs out of the timer wheel, so that they can freeze. */
+  void takeDelayedFromWheel(DelayedJobs delayed, long max) {
+    if (wheel != null) {
+      wheel.takeDelayed(
+          Math.min(max, count(JobState.DELAYED) - delayed.size()), delayed::addEarliest);
+    }
   }
 
   /**
@@ -302,6 +394,9 @@ final class QueueJobs {
    * Returns the number of nodes moved within the wheel, at most {@code max}.
    */
   int turn(long now, int max) {
+    if (cold != null) {
+      cold.turn(now);
+    }
     TimerWheel w = wheel;
     return w == null ? 0 : w.turn(now, max);
   }
@@ -309,6 +404,8 @@ final class QueueJobs {
   /** Removes and returns the next due node, or null. */
   @Nullable QueueNode pollDue() {
     TimerWheel w = wheel;
-    return w == null ? null : w.poll();
+    QueueNode earlier =
+        cold == null ? null : cold.pollDueBefore(w == null ? Long.MAX_VALUE : w.firstDue());
+    return earlier != null || w == null ? earlier : w.poll();
   }
 }

@@ -12,6 +12,8 @@ import java.util.List;
  * @param noWorker the suspended jobs that wait for a queue without a worker
  * @param stalledMillis see {@link MemoryStall}
  * @param unattendedMillis how long a job could have been taken, while none was leased; or 0
+ * @param onDisk the ready, delayed and dead jobs that are not in memory
+ * @param diskBytes their size there
  * @param busySince the tick of the last delivery to a worker that renews its leases and holds some,
  *     or 0
  * @param largest the few job groups with the most jobs
@@ -30,6 +32,8 @@ public record QueueMetrics(
     long stalledMillis,
     long unattendedMillis,
     long dead,
+    long onDisk,
+    long diskBytes,
     long put,
     long done,
     long failed,
@@ -74,6 +78,8 @@ public record QueueMetrics(
             ? Math.max(0, now - Math.max(queue.readySince(), queue.lastTick()))
             : 0,
         queue.count(JobState.DEAD),
+        queue.jobsOnDisk(),
+        queue.cachedBytes(),
         totals.put(),
         totals.done(),
         totals.failed(),
@@ -117,6 +123,8 @@ public record QueueMetrics(
         Math.max(stalledMillis, other.stalledMillis),
         Math.max(unattendedMillis, other.unattendedMillis),
         dead + other.dead,
+        onDisk + other.onDisk,
+        diskBytes + other.diskBytes,
         put + other.put,
         done + other.done,
         failed + other.failed,

@@ -21,7 +21,9 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -479,6 +481,10 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
       rates.forgetGroup(name);
     }
     history.erase(name);
+    CacheArea area = cacheArea();
+    if (area != null) {
+      area.records().erase();
+    }
     return n;
   }
 
@@ -494,6 +500,8 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
    * or wait for their group after the others; delayed and leased ones by time, dead ones by time of
    * death. The time is proportional to {@code start} and {@code count}; for delayed and leased jobs
    * whose times were not set in ascending order, at worst to the total number of both.
+   *
+   * <p>Jobs on disk stay there: the visitor gets copies, and must {@link #find} one to change it.
    *
    * @param start the number of jobs to skip
    */
@@ -645,7 +653,7 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
    */
   public int lettersFrom(Slice origin) {
     LetterIndex letters = jobs.letters();
-    return letters == null ? 0 : letters.from(origin.toString()).size();
+    return letters == null ? 0 : letters.count(origin.toString());
   }
 
   /**
@@ -658,7 +666,7 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
     if (letters == null) {
       return List.of();
     }
-    return origin == null ? letters.all() : letters.from(origin.toString());
+    return letters.byAge(origin == null ? null : origin.toString());
   }
 
   /**
@@ -1102,10 +1110,11 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
    * Visits the jobs of one step of a scan, in no order.
    *
    * @param cursor 0 to begin, then the result of the last call
+   * @param hasMore whether the step may visit another job on disk
    * @return the next cursor; 0 when the scan is complete
    */
-  public long scan(long cursor, Consumer<QueueJob> visitor) {
-    return jobs.scan(cursor, visitor);
+  public long scan(long cursor, Consumer<QueueJob> visitor, BooleanSupplier hasMore) {
+    return jobs.scan(cursor, visitor, hasMore);
   }
 
   /**
@@ -1246,7 +1255,7 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
     history.forgetFinished(id);
     QueueJob job =
         jobs.lifecycle.add(QueueJob.record(id, payload, millis, jobs.recycler), priority);
-    jobs.lifecycle.restoreDeliveries(job, deliveries, 0);
+    JobLifecycle.restoreDeliveries(job, deliveries, 0);
     if (!group.isEmpty()) {
       jobs.lifecycle.attributes.inheritTurn(job, group);
     }
@@ -1353,6 +1362,7 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
     repeats.clear();
     if (immediately) {
       emptied = true;
+      totals.done += dropJobsOnDisk(state -> state != JobState.DEAD);
       jobs.forEach(JobState.LEASED, 0, Long.MAX_VALUE, jobs.lifecycle::dropSuccessor);
       totals.done += purge(JobState.READY, null, visitor) + purge(JobState.DELAYED, null, visitor);
       totals.done += purge(JobState.SUSPENDED, null, visitor);
@@ -1378,6 +1388,16 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
     }
     JobGroup found = group(group);
     return successors + (found == null ? 0 : purge.purge(state, found, removed));
+  }
+
+  /**
+   * The quick start of a {@link #purge} of all groups: drops the jobs on disk unread, if all are in
+   * these states and none needs to be named. Returns their number.
+   */
+  int dropJobsOnDisk(Predicate<JobState> isPurged) {
+    return jobs.cold == null || history.hasIds()
+        ? 0
+        : new ColdPurge(jobs, jobs.cold).dropAll(isPurged);
   }
 
   // ---- the whole queue
@@ -1526,13 +1546,29 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
     return image().shifted(shift);
   }
 
+  // ---- jobs on disk
+
   @Override
   public @Nullable CacheArea cacheArea() {
-    return null;
+    return jobs.cold == null ? null : jobs.cold.areaIfAny();
   }
 
   @Override
   public long relieve(Overflow overflow, long maxBytes) {
-    return 0;
+    return jobs.mover.relieve(overflow, maxBytes);
+  }
+
+  /** Whether {@link #moveJobs} may have work. */
+  public boolean mayMoveJobs() {
+    return jobs.mover.isDue();
+  }
+
+  /** Moves jobs to disk after a command. Their objects must not be used afterwards. */
+  public void moveJobs(Overflow overflow) {
+    jobs.mover.afterCommand(overflow);
+  }
+
+  public int jobsOnDisk() {
+    return jobs.cold == null ? 0 : jobs.cold.size();
   }
 }

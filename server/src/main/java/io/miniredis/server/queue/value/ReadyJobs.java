@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
  * <p>They are in a linked list, in the order of their numbers, and in a priority queue also in a
  * heap. {@link StartedJobs} go first. Jobs that have lost a lease are with the {@link SuspectJobs},
  * and those that wait for their group with the {@link JobGroups}, which offer one job at a time.
+ * Those on disk are in a {@link ColdList}.
  */
 final class ReadyJobs {
   private final QueueJobs jobs;
@@ -39,10 +40,21 @@ final class ReadyJobs {
     return heapBytes() + (suspects == null ? 0 : suspects.bytes());
   }
 
+  ColdList newColdList(ColdJobs cold) {
+    return new ColdList(cold, ready);
+  }
+
+  private @Nullable ColdList onDisk() {
+    return jobs.cold == null ? null : jobs.cold.ready;
+  }
+
   // ---- which job is next
 
   /** The next job to take, or null. */
   @Nullable QueueJob first() {
+    if (jobs.cold != null) {
+      jobs.cold.ready.thawNext(order, heap);
+    }
     QueueJob first = started == null ? first(ready, heap) : started.before(first(ready, heap));
     SuspectJobs s = suspects;
     QueueJob suspect = s == null ? null : first(s.ready, s.heap);
@@ -54,13 +66,11 @@ final class ReadyJobs {
 
   /** The oldest deliverable job that is not part of a flow, or null. */
   @Nullable QueueJob firstOutsideFlows() {
-    while (passed.after instanceof QueueJob job) {
-      if (job.flow().number() == 0) {
-        return job;
-      }
+    while (passed.after instanceof QueueJob job && job.flow().number() != 0) {
       passed = job;
     }
-    return null;
+    QueueJob thawed = jobs.cold == null ? null : jobs.cold.ready.thawBefore(passed.after);
+    return thawed == null && passed.after instanceof QueueJob job ? job : thawed;
   }
 
   /**
@@ -83,6 +93,9 @@ final class ReadyJobs {
    * groups; null if there is none.
    */
   @Nullable QueueJob oldestReady() {
+    if (jobs.cold != null) {
+      jobs.cold.ready.thawFirst();
+    }
     QueueJob first = ready.after instanceof QueueJob job ? job : null;
     return suspects != null
             && suspects.ready.after instanceof QueueJob suspect
@@ -137,11 +150,17 @@ final class ReadyJobs {
    * @param max the jobs up to the end of the page
    */
   void forEach(int max, JobPager page) {
-    forEachReady(
-        ready,
-        heap,
-        max,
-        started == null ? page : new JobPager(JobState.READY, 0, max, started.mergingInto(page)));
+    JobPager listed =
+        started == null ? page : new JobPager(JobState.READY, 0, max, started.mergingInto(page));
+    ColdList onDisk = onDisk();
+    if (onDisk == null) {
+      forEachReady(ready, heap, max, listed);
+    } else {
+      (heap == null
+              ? onDisk.mergeByNumber(order == QueueOrder.FIFO, listed)
+              : onDisk.mergeByPriority(listed))
+          .with(hot -> forEachReady(ready, heap, max, hot));
+    }
     if (suspects != null) {
       forEachReady(suspects.ready, suspects.heap, max, page);
     }
@@ -150,7 +169,7 @@ final class ReadyJobs {
 
   /** Visits the jobs that do not wait for their group, in the order of their numbers. */
   void forEachListed(Consumer<QueueJob> visitor) {
-    new JobPager(JobState.READY, 0, Long.MAX_VALUE, visitor).walk(ready, true);
+    ColdList.walk(ready, onDisk(), true, new JobPager(JobState.READY, 0, Long.MAX_VALUE, visitor));
     if (suspects != null) {
       new JobPager(JobState.READY, 0, Long.MAX_VALUE, visitor).walk(suspects.ready, true);
     }
@@ -212,6 +231,13 @@ final class ReadyJobs {
     enlisted(job);
   }
 
+  /** Puts a job from the disk back in its place. */
+  void thawed(QueueJob job, ColdList from) {
+    from.successorOf(job).precededBy(job);
+    passed = passed != ready && job.due < passed.due ? job.before : passed;
+    enlisted(job);
+  }
+
   void sort() {
     ready.sort();
     if (suspects != null) {
@@ -247,8 +273,8 @@ final class ReadyJobs {
   }
 
   private void append(QueueJob job) {
-    long last =
-        suspects == null ? ready.before.due : Math.max(ready.before.due, suspects.ready.before.due);
+    long last = ColdList.lastNumber(ready, onDisk());
+    last = suspects == null ? last : Math.max(last, suspects.ready.before.due);
     job.due = Math.max(last + 1, job.due);
     readyList(job).precededBy(job);
     enlisted(job);
@@ -301,6 +327,9 @@ final class ReadyJobs {
 
   /** Takes a job out of its list, whichever that is. Its group must know already. */
   void leaveList(QueueJob job) {
+    if (jobs.cold != null) {
+      jobs.cold.leaving(job);
+    }
     unrank(job);
     if (job == passed) {
       passed = job.before;

@@ -3,6 +3,7 @@ package io.miniredis.server.queue.value;
 import io.miniredis.server.queue.cron.CronExpression;
 import io.miniredis.server.value.TimeShift;
 import io.miniredis.server.value.bytes.Slice;
+import io.miniredis.server.value.cache.Overflow;
 
 /**
  * Builds a copy of a queue with all timestamps moved by an offset. Delivery numbers encode a time
@@ -10,10 +11,11 @@ import io.miniredis.server.value.bytes.Slice;
  * copy.
  */
 final class ShiftedQueueBuilder implements QueueVisitor {
-  private final QueueBuilder builder = new QueueBuilder();
+  private final QueueBuilder builder;
   private final TimeShift shift;
 
-  ShiftedQueueBuilder(TimeShift shift) {
+  ShiftedQueueBuilder(TimeShift shift, Overflow overflow) {
+    builder = new QueueBuilder(0, overflow);
     this.shift = shift;
   }
 

@@ -3,6 +3,8 @@ package io.miniredis.server.queue.value;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -121,6 +123,37 @@ final class TimerWheel {
     }
     first.leave();
     return first;
+  }
+
+  /** The time of the node that {@link #poll} would return; Long.MAX_VALUE if there is none. */
+  long firstDue() {
+    return due.isAlone() ? Long.MAX_VALUE : due.after.due;
+  }
+
+  /** Removes up to {@code max} delayed jobs. Of two with one time, the later arrival goes first. */
+  void takeDelayed(long max, Consumer<QueueJob> taker) {
+    long left = max;
+    for (int level = LEVELS - 1; level >= 0; level--) {
+      for (int slot = SLOTS - 1; slot >= 0 && slots[level] != null; slot--) {
+        left = takeDelayed(Objects.requireNonNull(slots[level])[slot], left, taker);
+      }
+    }
+    takeDelayed(due, left, taker);
+  }
+
+  private static long takeDelayed(@Nullable QueueNode end, long max, Consumer<QueueJob> taker) {
+    long left = max;
+    for (QueueNode node = end == null ? null : end.before;
+        node != end && node != null && left > 0; ) {
+      QueueNode earlier = node.before;
+      if (node instanceof QueueJob job && job.state == JobState.DELAYED) {
+        job.leave();
+        taker.accept(job);
+        left--;
+      }
+      node = earlier;
+    }
+    return left;
   }
 
   /** Feeds jobs to a pager, the earliest first. */

@@ -21,6 +21,21 @@ public interface Overflow {
    */
   long surplus(long movable, long uncounted);
 
+  /** For the copy of a value that is on disk: it keeps as little in memory as {@link #DISCARD}. */
+  static Overflow into(DiskCache cache) {
+    return new Overflow() {
+      @Override
+      public long surplus(long movable, long uncounted) {
+        return DISCARD.surplus(movable, uncounted);
+      }
+
+      @Override
+      public DiskCache cache() {
+        return cache;
+      }
+    };
+  }
+
   /** The place for the elements; null if they are dropped. */
   default @Nullable DiskCache cache() {
     return null;

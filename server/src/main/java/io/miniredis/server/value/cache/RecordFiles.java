@@ -229,16 +229,19 @@ public final class RecordFiles {
    * unused, or some are erased.
    *
    * @param mover appends a copy of a record and frees it; false if that has failed
+   * @return the bytes that were moved
    */
-  public void compact(long maxBytes, Predicate<CachedRecord> mover) {
+  public long compact(long maxBytes, Predicate<CachedRecord> mover) {
     CachedRecord record = null;
-    for (long moved = 0; moved < maxBytes; moved += record.bytes()) {
+    long moved = 0;
+    for (; moved < maxBytes; moved += record.bytes()) {
       compacted = compacted == null ? nextToCompact() : compacted;
       record = compacted == null ? null : opened(compacted).next(0, record, in);
       if (record == null || !mover.test(record)) {
-        return;
+        break;
       }
     }
+    return moved;
   }
 
   private @Nullable RecordFile nextToCompact() {

@@ -1,6 +1,7 @@
 package io.miniredis.server.value.module;
 
 import io.miniredis.server.value.bytes.Slice;
+import io.miniredis.server.value.cache.Overflow;
 import java.io.IOException;
 
 /**
@@ -48,4 +49,9 @@ public interface ModuleInput {
 
   /** Skips the rest of an intact value that this server cannot use, and returns the exception. */
   IOException unsupported() throws IOException;
+
+  /** When a value that could exceed the memory must move elements out of it while it is read. */
+  default Overflow overflow() {
+    return Overflow.NEVER;
+  }
 }

@@ -24,4 +24,17 @@ public interface SnapshotIterator {
 
   /** Ends the iteration. Any thread may call this at any time, if it throws the result away. */
   void end();
+
+  /**
+   * Whether most of the value is on disk. Those elements are its <em>tail</em>, which takes long to
+   * read, but needs no lock.
+   */
+  default boolean hasTail() {
+    return false;
+  }
+
+  /** As {@link #advance}, but produces no output, and returns whether only the tail is left. */
+  default boolean advanceToTail(int groups) {
+    return true;
+  }
 }
