@@ -532,6 +532,7 @@ public final class ClusterNode {
       parts.group.formerLeader.electionEnded();
       parts.routing.router.restartBlockedClients();
       parts.leader.editor.recordLeader(parts.shared.editor::bootstrap);
+      parts.health.backlogLimits.tick();
     }
 
     @Override
@@ -661,6 +662,7 @@ public final class ClusterNode {
     parts.peers.heartbeats.tick();
     parts.health.summary.tick();
     parts.health.diskLimits.tick();
+    parts.health.backlogLimits.tick();
     parts.health.alarmHandover.tick();
     parts.health.loadHandover.tick();
     if (isCaughtUp()) {

@@ -39,6 +39,7 @@ import io.miniredis.server.cluster.group.ReplicatedKeyspace;
 import io.miniredis.server.cluster.group.SnapshotOffers;
 import io.miniredis.server.cluster.group.UncommittedMessages;
 import io.miniredis.server.cluster.health.AlarmHandover;
+import io.miniredis.server.cluster.health.BacklogLimits;
 import io.miniredis.server.cluster.health.DiskLimits;
 import io.miniredis.server.cluster.health.Eligibility;
 import io.miniredis.server.cluster.health.GroupHealth;
@@ -282,6 +283,7 @@ final class NodeParts {
   /** Detects a member that cannot do its work, and moves the leadership away from it. */
   final class Health {
     final DiskLimits diskLimits;
+    final BacklogLimits backlogLimits;
     final AlarmHandover alarmHandover;
     final Failover failover;
     final LoadHandover loadHandover;
@@ -300,6 +302,9 @@ final class NodeParts {
               engine.writeRefusal(),
               engine.pausedCommands(),
               loop);
+      backlogLimits =
+          new BacklogLimits(
+              peers.view, group.member, log, peers.heartbeats, config, memory.backlog());
       alarmHandover =
           new AlarmHandover(self, group.member, peers.heartbeats, diskLimits, engine.busy(), loop);
       failover =

@@ -1,5 +1,6 @@
 package io.miniredis.server.persistence;
 
+import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.config.type.FileErrors;
 import io.miniredis.server.engine.Engine;
@@ -51,6 +52,7 @@ final class DirectoryStart {
     boolean succeeded = false;
     try {
       engine.loading().begin(engine.clock().millis());
+      prepareCache();
       AppendOnlyLog log = persistence.openLog();
       loadFiles(log);
       persistence.cron.followAppendOnly();
@@ -65,6 +67,18 @@ final class DirectoryStart {
     if (lifecycle.state().runsJobs()) {
       engine.loading().end();
     }
+  }
+
+  private void prepareCache() {
+    persistence.cacheDirectory.placeIn(persistence.locks.directory());
+    engine.config().onChange(Settings.APPENDONLY, on -> allowBacklog());
+    engine.config().follow(Settings.QUEUE_DISK_LIMIT, bytes -> allowBacklog());
+  }
+
+  private void allowBacklog() {
+    Config config = engine.config();
+    long bytes = config.isOn(Settings.APPENDONLY) ? config.get(Settings.QUEUE_DISK_LIMIT) : 0;
+    engine.memory().backlog().allow(bytes);
   }
 
   private void loadFiles(AppendOnlyLog log) throws IOException {

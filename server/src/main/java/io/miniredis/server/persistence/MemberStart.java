@@ -23,7 +23,9 @@ final class MemberStart {
   static void run(Persistence persistence, boolean hasDirectory) {
     Config config = persistence.engine.config();
     reportUnusedSettings(config, persistence.modeAtStart, hasDirectory);
-    if (!hasDirectory) {
+    if (hasDirectory) {
+      persistence.cacheDirectory.placeIn(persistence.locks.directory());
+    } else {
       persistence.useTemporaryDirectory(() -> {});
     }
     persistence.engine.serverCron().alsoAtEachTick(persistence.cron::saveIfScheduled);

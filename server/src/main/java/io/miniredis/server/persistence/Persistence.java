@@ -50,6 +50,7 @@ public final class Persistence {
   final MisconfGuard misconfGuard;
   final DataVersions versions;
   final PersistenceCron cron;
+  final CacheDirectory cacheDirectory;
   final AppendOnlyMode modeAtStart; // CONFIG SET must not change which file is loaded
   private final Disk disk;
   private final StallDetector stallDetector;
@@ -79,6 +80,8 @@ public final class Persistence {
     versions = new DataVersions(engine.clock());
     snapshots = new SnapshotSaver(this);
     cron = new PersistenceCron(this);
+    cacheDirectory = new CacheDirectory(engine, disk, lifecycle);
+    engine.memory().backlog().use(cacheDirectory);
   }
 
   /** The append-only file. */
@@ -432,6 +435,7 @@ public final class Persistence {
     try {
       if (ownLog() == null && (directory == null || !directory.exists())) {
         jobs.cancelAny();
+        cacheDirectory.close();
         locks.release();
         return true; // nothing to write, so no thread is needed
       }
@@ -468,6 +472,7 @@ public final class Persistence {
     }
     whole &= own == null || own.close(last == State.STUCK, hasFinalSnapshot);
     backups.end();
+    cacheDirectory.close();
     locks.release();
     return whole;
   }

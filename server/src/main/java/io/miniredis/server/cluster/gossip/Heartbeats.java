@@ -324,7 +324,8 @@ public final class Heartbeats {
         member.isRestoring(),
         member.status().mustLoad(),
         servesReads.getAsBoolean(),
-        unreachable);
+        unreachable,
+        config.get(Settings.QUEUE_DISK_LIMIT));
   }
 
   /**

@@ -23,6 +23,7 @@ import java.util.List;
  * @param mustLoad whether it may have to load its data before it could serve
  * @param servesReads whether it answers the reads of clients
  * @param unreachable the members whose client port has failed its last probe
+ * @param queueDiskLimit its {@code queue-disk-limit}; 0 if its release has no such setting
  */
 public record MemberReport(
     String release,
@@ -35,7 +36,8 @@ public record MemberReport(
     boolean isRestoring,
     boolean mustLoad,
     boolean servesReads,
-    List<NodeAddress> unreachable) {
+    List<NodeAddress> unreachable,
+    long queueDiskLimit) {
   /** Whether the node has no alarm that prevents it from serving. */
   public boolean isFit() {
     return alarms.stream().allMatch(Alarm::allowsServingByName);
@@ -55,7 +57,8 @@ public record MemberReport(
         .flag(isRestoring)
         .flag(mustLoad)
         .flag(servesReads)
-        .list(unreachable, out::text);
+        .list(unreachable, out::text)
+        .number(queueDiskLimit);
   }
 
   static MemberReport read(WireReader in) {
@@ -70,6 +73,7 @@ public record MemberReport(
         in.flag(),
         in.flag(),
         in.flag(),
-        in.list(in::address));
+        in.list(in::address),
+        in.isAtEnd() ? 0 : in.number());
   }
 }

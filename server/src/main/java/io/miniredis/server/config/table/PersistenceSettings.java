@@ -156,6 +156,12 @@ public interface PersistenceSettings {
   Setting<Boolean> AOF_DISABLE_AUTO_GC =
       PERSISTENCE.bool("aof-disable-auto-gc", false).with(HIDDEN, EFFECTIVE);
 
+  /**
+   * Bytes of cache files for waiting jobs at which puts are refused; with 0, memory limits them.
+   */
+  Setting<Long> QUEUE_DISK_LIMIT =
+      PERSISTENCE.memory("queue-disk-limit", 16L << 30, 0).with(EFFECTIVE);
+
   /** Seconds between scheduled backups; 0 is never. */
   Setting<Integer> BACKUP_INTERVAL = PERSISTENCE.count("backup-interval", 0).with(EFFECTIVE);
 

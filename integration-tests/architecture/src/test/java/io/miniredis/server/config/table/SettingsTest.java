@@ -37,6 +37,7 @@ class SettingsTest {
           "backup-interval",
           "backup-keep",
           "backup-sealed-ttl",
+          "queue-disk-limit",
           "cluster-compatibility-sample-ratio",
           "commandlog-execution-slower-than",
           "commandlog-large-reply-max-len",
