@@ -27,6 +27,7 @@ import io.miniredis.server.engine.spec.CommandFlag;
 import io.miniredis.server.engine.spec.CommandGroup;
 import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.engine.spec.KeyFinder;
+import io.miniredis.server.engine.spec.KeySpec;
 import io.miniredis.server.engine.stats.ErrorStats;
 import io.miniredis.server.engine.stats.HotKeys;
 import io.miniredis.server.engine.stats.MonitorClients;
@@ -341,12 +342,14 @@ public final class CommandRunner {
         command.show(nested);
         nested.begin(session, command.spec(), now);
         locks.declare(nested, command.spec());
-        boolean puts = commands.row(command.id()).command.addsBacklog(nested);
+        Command body = commands.row(command.id()).command;
+        boolean puts = body.addsBacklog(nested);
         jobs += puts ? CommandAdmission.estimate(nested) : 0;
         boolean fits = !puts || credit.hasRoomForJobs(jobs, nested.metadata().pinned(1));
+        boolean exceedsReserve = exceedsDiskReserve(nested, body);
         nested.end();
-        if (!fits) {
-          return budget.backlogError();
+        if (!fits || exceedsReserve) {
+          return fits ? budget.backlog().fullError() : budget.backlogError();
         }
       }
     }
@@ -607,8 +610,24 @@ public final class CommandRunner {
 
   /** Reserves the memory that a command's arguments need, or throws an OOM error. */
   private void admit(Call call, CommandTable.Row row) {
+    if (row.spec.group() == CommandGroup.QUEUE
+        && !call.isNested()
+        && exceedsDiskReserve(call, row.command)) {
+      throw CommandError.of(budget.backlog().fullError());
+    }
     boolean usesReserve = CommandAdmission.isLarge(call) && row.command.mayUseReserve(call);
     admission.admit(row.spec, call, call.isNested(), usesReserve);
+  }
+
+  /** Whether a follow-up would add to a queue on disk, although that reserve is used up. */
+  private boolean exceedsDiskReserve(Call call, Command command) {
+    if (budget.backlog().hasReserveLeft()
+        || !command.mayUseReserve(call)
+        || !call.spec().keySpecs[0].uses().contains(KeySpec.Use.INSERT)) {
+      return false;
+    }
+    PinnedValue queue = call.metadata().pinned(1);
+    return queue != null && queue.cacheArea() != null;
   }
 
   private long bytesOfKeys(Call call) {

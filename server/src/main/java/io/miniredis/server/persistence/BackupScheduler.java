@@ -351,7 +351,7 @@ public final class BackupScheduler {
     }
     return written -> {
       long usable = disk.usableBytes(directory);
-      if (usable < RESERVED_BYTES + written) {
+      if (usable < RESERVED_BYTES + written + engine.memory().backlog().volume().reserve()) {
         throw new IOException(
             "the disk has only "
                 + (usable >> 20)

@@ -3,6 +3,7 @@ package io.miniredis.server.persistence;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.config.type.FileErrors;
 import io.miniredis.server.engine.Engine;
+import io.miniredis.server.engine.memory.BacklogLimiter;
 import io.miniredis.server.engine.memory.DiskQuota;
 import io.miniredis.server.engine.memory.DiskQuota.Grant;
 import io.miniredis.server.engine.space.DiskAccount;
@@ -27,8 +28,9 @@ import org.slf4j.LoggerFactory;
  * a member's log. It measures in the background, because asking the file system may hang.
  *
  * <p>The log comes before the snapshot. Each is written beside its predecessor, so both fit only
- * while the data takes less than a quarter of the space. Beyond that, save points are skipped, and
- * the snapshot counts as free space: the next rewrite removes it.
+ * while the data takes less than a quarter of the space that the cache of waiting jobs leaves.
+ * Beyond that, save points are skipped, and the snapshot counts as free space: the next rewrite
+ * removes it.
  */
 final class LogSpace {
   private static final Logger LOG = LoggerFactory.getLogger(LogSpace.class);
@@ -85,23 +87,23 @@ final class LogSpace {
 
   /** Notes the size of the data at the moment of a base. */
   void baseBegins() {
-    begun = new SnapshotSize(quota.logged(), 0, heapBytes());
+    begun = new SnapshotSize(quota.logged(), 0, dataBytes());
   }
 
   void baseWritten() {
-    last = new SnapshotSize(begun.offset(), log.aof.baseSize(), begun.heapBytes());
+    last = new SnapshotSize(begun.offset(), log.aof.baseSize(), begun.dataBytes());
     measureNow();
   }
 
   /** Continues from the files that the start has loaded. */
   void resumed() {
     long base = log.aof.baseSize();
-    last = new SnapshotSize(quota.logged() - (log.aof.size() - base), base, heapBytes());
+    last = new SnapshotSize(quota.logged() - (log.aof.size() - base), base, dataBytes());
     measureNow();
   }
 
-  private long heapBytes() {
-    return engine.memory().stored() - engine.memory().startup();
+  private long dataBytes() {
+    return engine.memory().storedAnywhere() - engine.memory().startup();
   }
 
   /** Whether a copy of a file fits beside the log. */
@@ -141,12 +143,13 @@ final class LogSpace {
   private void measure(boolean mayWait) {
     try {
       long logged = quota.logged();
-      var usage = new DiskAccount.Usage(logged, engine.memory().stored(), logged);
+      var usage = new DiskAccount.Usage(logged, engine.memory().storedAnywhere(), logged);
       isLimiting = log.isWhole() && disk.hasKnownSize(log.aof.directory());
       if (isLimiting) {
         limit(usage, mayWait ? log.aof.reserve().refill() : log.aof.reserve().size());
       } else {
         account.apply(Grant.unlimited(false), usage, false);
+        engine.memory().backlog().fitInto(BacklogLimiter.Volume.UNLIMITED);
         skipsSnapshots = false;
         wasAmple = true;
       }
@@ -179,6 +182,7 @@ final class LogSpace {
       room = roomWith(free + snapshot, sizes, base, usage);
     }
 
+    account.limitCache(room, limit);
     boolean isFull = account.updateFull(room, false, false);
     if (isFull != quota.isFull()) {
       report(isFull, room);
@@ -217,7 +221,11 @@ final class LogSpace {
     }
     // Nothing will free the space of the changes, nor correct the estimate.
     long most = room.mostBytes();
-    return new DiskRoom(new DiskSpace(free, reserve, 0, Math.min(most, sizes.base())), most, most);
+    return new DiskRoom(
+        new DiskSpace(free, reserve, 0, Math.min(most, sizes.base())),
+        most,
+        most,
+        room.cacheGrowth());
   }
 
   private void report(boolean isFull, DiskRoom room) {
@@ -252,9 +260,9 @@ final class LogSpace {
   private void decideOnSnapshots(DiskRoom room, long snapshot) throws IOException {
     DiskSpace space = room.space();
     long data = room.likelyBytes() + (skipsSnapshots ? space.margin() / 2 : 0);
-    long ours = space.capacity() + snapshot;
+    long ours = space.capacity() + snapshot - room.cacheGrowth();
     var afterBoth =
-        new DiskRoom(new DiskSpace(ours - 2 * data, space.reserve(), 0, data), data, data);
+        new DiskRoom(new DiskSpace(ours - 2 * data, space.reserve(), 0, data), data, data, 0);
     boolean lacksRoom =
         data > (ours + DiskReserve.BYTES) / COPIES
             || afterBoth.isFull(true)
@@ -267,9 +275,10 @@ final class LogSpace {
       LOG.warn(
           "Skipping save points, because the disk has no room for {} beside the append-only file,"
               + " which has all data. To keep both, the data ({} MiB) must take less than a quarter"
-              + " of the volume: add disk space",
+              + " of the volume{}: add disk space",
           persistence.file(),
-          room.likelyBytes() / MIB);
+          room.likelyBytes() / MIB,
+          engine.memory().backlog().cache().isInUse() ? ", or a sixth with jobs on disk" : "");
     } else if (!skips && skipsSnapshots) {
       LOG.info("Save points are no longer skipped");
     }

@@ -4,6 +4,8 @@ import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.config.type.FileErrors;
 import io.miniredis.server.engine.Engine;
 import io.miniredis.server.engine.keyspace.SnapshotAbortedException;
+import io.miniredis.server.engine.memory.BacklogLimiter;
+import io.miniredis.server.engine.memory.MemoryBudget;
 import io.miniredis.server.persistence.disk.ChannelAppender;
 import io.miniredis.server.persistence.disk.DataException;
 import io.miniredis.server.persistence.rdb.Crc64;
@@ -91,7 +93,9 @@ public final class SyncSnapshots {
   /** Checks that a snapshot of the data would leave room for the other files. */
   public void requireRoomForSnapshot() throws SyncFile.StorageException {
     long usable = usableBytes();
-    long needed = 2 * engine.memory().used();
+    MemoryBudget memory = engine.memory();
+    BacklogLimiter backlog = memory.backlog();
+    long needed = 2 * (memory.used() + backlog.cache().recordBytes()) + backlog.volume().reserve();
     if (usable < needed) {
       throw SyncFile.noRoom(directory(), usable, needed);
     }

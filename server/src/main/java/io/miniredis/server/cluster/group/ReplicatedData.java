@@ -316,7 +316,7 @@ public final class ReplicatedData implements CommittedEntry.History {
     state.restore(trailer);
     keyspace.replaceScripts(trailer.list(trailer::bytes));
     snapshotOffset = offset();
-    history.add(new SnapshotSize(offset(), snapshotBytes, keyspace.heapBytes()));
+    history.add(new SnapshotSize(offset(), snapshotBytes, keyspace.dataBytes()));
     keyspace.requireRoom(0, state.memoryLimit());
     snapshotVersion = state.featureVersion();
   }
@@ -368,7 +368,7 @@ public final class ReplicatedData implements CommittedEntry.History {
     private final List<byte[]> scripts = keyspace.scripts();
     private final WireWriter trailer = new WireWriter();
     private final CompletableFuture<Boolean> stored = new CompletableFuture<>();
-    private final long heapBytes = keyspace.heapBytes();
+    private final long dataBytes = keyspace.dataBytes();
     private volatile long savedOffset = -1;
     private volatile SnapshotOffers.@Nullable Copy copy;
 
@@ -411,7 +411,7 @@ public final class ReplicatedData implements CommittedEntry.History {
     public void ended(boolean isStored) {
       if (stored.complete(isStored)) {
         if (isStored) {
-          history.add(new SnapshotSize(savedOffset, snapshotBytes, heapBytes));
+          history.add(new SnapshotSize(savedOffset, snapshotBytes, dataBytes));
         }
         history.ended();
       }

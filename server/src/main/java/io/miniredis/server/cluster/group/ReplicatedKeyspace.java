@@ -75,11 +75,15 @@ public final class ReplicatedKeyspace {
     return engine.changeLog().slowWriteNanos();
   }
 
-  /** Returns the heap that the data uses, in bytes. */
-  long heapBytes() {
+  boolean hasJobsOnDisk() {
+    return engine.memory().backlog().cache().records() > 0;
+  }
+
+  /** Returns the size of the data in memory and in the cache, in bytes. */
+  long dataBytes() {
     MemoryBudget memory = engine.memory();
     memory.recount();
-    return memory.stored() - memory.startup();
+    return memory.storedAnywhere() - memory.startup();
   }
 
   /**

@@ -100,9 +100,11 @@ public final class DiskLimits {
     }
     long uncommitted = leadership == null ? 0 : leadership.uncommittedBytes();
     var usage =
-        new DiskAccount.Usage(quota.logged(), memory.stored(), member.offset() + uncommitted);
+        new DiskAccount.Usage(
+            quota.logged(), memory.storedAnywhere(), member.offset() + uncommitted);
     SnapshotHistory snapshots = member.snapshots();
     DiskRoom room = account.estimate(space, snapshots.last(), usage);
+    account.limitCache(room, Long.MAX_VALUE);
     List<Member> others = others(room, uncommitted);
 
     int size = member.members().size();

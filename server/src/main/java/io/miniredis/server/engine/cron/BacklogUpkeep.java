@@ -50,6 +50,10 @@ public final class BacklogUpkeep {
 
   /** Does a bounded step of each kind of work. */
   public void tick() {
+    limiter.tick();
+    if (conditions.has(ServerConditions.REPLICA | ServerConditions.LOADING)) {
+      limiter.renewReserve();
+    }
     boolean isReplica = conditions.has(ServerConditions.REPLICA);
     if (!busy.isOn()
         && !conditions.has(ServerConditions.LOADING)

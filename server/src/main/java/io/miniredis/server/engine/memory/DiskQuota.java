@@ -2,8 +2,10 @@ package io.miniredis.server.engine.memory;
 
 import io.miniredis.server.engine.keyspace.ServerConditions;
 import io.miniredis.server.engine.spec.CommandError;
+import io.miniredis.server.value.cache.DiskCache;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps writes within the free disk space of a server with a log, or of a leader's group. The disks
@@ -36,18 +38,32 @@ public final class DiskQuota {
     }
   }
 
-  private record Limits(Grant grant, long logged, long stored) {}
+  private record Limits(Grant grant, long logged, long stored, long cached) {}
 
   private final ServerConditions conditions;
   private final AtomicLong logged = new AtomicLong();
   private final AtomicLong claimed = new AtomicLong(); // by large writes, under this grant
   private final AtomicLong wanted = new AtomicLong(); // by the largest write that waits
   private final AtomicBoolean hasWaiters = new AtomicBoolean();
-  private volatile Limits limits = new Limits(Grant.unlimited(false), UNLIMITED, UNLIMITED);
+  private volatile Limits limits = new Limits(Grant.unlimited(false), UNLIMITED, UNLIMITED, 0);
   private volatile long stored;
+  private @Nullable DiskCache cache; // set before any command runs
 
   public DiskQuota(ServerConditions conditions) {
     this.conditions = conditions;
+  }
+
+  /** Charges the growth of a cache's files as if it were logged. */
+  void charge(DiskCache files) {
+    cache = files;
+  }
+
+  private long cached() {
+    return cache == null ? 0 : cache.fileBytes();
+  }
+
+  private long roomForLog(Limits now, long loggedBytes) {
+    return now.logged - loggedBytes - Math.max(0, cached() - now.cached);
   }
 
   /** The bytes that have been {@linkplain #log logged} so far. */
@@ -64,7 +80,7 @@ public final class DiskQuota {
    */
   public boolean grant(Grant next, long loggedBytes, long storedBytes) {
     stored = storedBytes;
-    limits = new Limits(next, loggedBytes + next.bytes, storedBytes + next.bytes);
+    limits = new Limits(next, loggedBytes + next.bytes, storedBytes + next.bytes, cached());
     claimed.set(0);
     wanted.updateAndGet(bytes -> bytes <= next.bytes || bytes > next.largest ? 0 : bytes);
     conditions.update(ServerConditions.DISK_FULL, this::isFull);
@@ -79,7 +95,7 @@ public final class DiskQuota {
   public void revoke() {
     Limits now = limits;
     if (!now.grant.isFull) {
-      limits = new Limits(now.grant, logged.get(), now.stored);
+      limits = new Limits(now.grant, logged.get(), now.stored, now.cached);
       conditions.update(ServerConditions.LOG_FULL, this::isSpent);
     }
   }
@@ -88,7 +104,7 @@ public final class DiskQuota {
    * Charges bytes that were appended to the log against the quota. Once it is used up, writes wait.
    */
   public void log(int bytes) {
-    if (logged.addAndGet(bytes) >= limits.logged) {
+    if (roomForLog(limits, logged.addAndGet(bytes)) <= 0) {
       conditions.update(ServerConditions.LOG_FULL, this::isSpent);
     }
   }
@@ -106,7 +122,7 @@ public final class DiskQuota {
 
   private long room() {
     Limits now = limits;
-    return Math.min(now.logged - logged.get(), now.stored - stored);
+    return Math.min(roomForLog(now, logged.get()), now.stored - stored);
   }
 
   /** The size of the largest write that waits for room; 0 if there is none. */

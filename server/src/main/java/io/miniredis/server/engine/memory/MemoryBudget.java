@@ -97,6 +97,7 @@ public final class MemoryBudget {
     this.ownLimits = limits;
     this.limits = limits;
     this.disk = disk;
+    disk.charge(backlog.cache());
     this.borrowed = shards.borrowedArrays();
     this.spare = shards.spareArrays();
     includeWorking(borrowed::workingBytes);
@@ -485,6 +486,12 @@ public final class MemoryBudget {
     if (backlog.isFull()) {
       return backlog.fullError();
     }
+    String failure = backlog.writeFailure();
+    if (failure != null) {
+      return "OOM waiting jobs have used their share of the memory, and cannot move to disk: "
+          + failure.replaceAll("[\\r\\n]", " ")
+          + "; free space in dir, or check its disk and permissions";
+    }
     return String.format(
         Locale.ROOT,
         "OOM waiting jobs have used their share of the memory: they take %d bytes, and the rest is"
@@ -541,6 +548,11 @@ public final class MemoryBudget {
       bytes += shard.counted();
     }
     return bytes;
+  }
+
+  /** As {@link #stored}, with the jobs on disk: about the most that a snapshot can take. */
+  public long storedAnywhere() {
+    return stored() + backlog.cache().recordBytes();
   }
 
   /** The part of {@link #stored} that the garbage collector must mark and copy. */

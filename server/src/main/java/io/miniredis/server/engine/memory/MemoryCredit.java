@@ -53,9 +53,12 @@ public final class MemoryCredit {
   /**
    * As {@link MemoryBudget#room}, but answers from the credit where it can: of {@code DATA} and
    * {@code STEP}, only the sign is exact. There is room for data while keys can be evicted, and
-   * none while the disks are full.
+   * none while the disks are full. Gathers have none once the backlog has used up its reserve.
    */
   public long room(MemoryPurpose purpose) {
+    if (purpose == MemoryPurpose.STEP_WITHOUT_BUFFERS && !budget.backlog().hasReserveLeft()) {
+      return -1;
+    }
     return switch (purpose) {
       case OPTIONAL -> budget.room(eviction.isAllowed() ? purpose : MemoryPurpose.EXPENDABLE);
       case DATA -> roomForData();
@@ -153,7 +156,7 @@ public final class MemoryCredit {
   void renew() {
     creditOf = budget.maxmemory();
     jobsFit = false;
-    budget.disk().store(budget.stored());
+    budget.disk().store(budget.storedAnywhere());
     long left = Math.min(budget.room(MemoryPurpose.DATA), budget.room(MemoryPurpose.DEFERRABLE));
     credit = Math.min(Math.floorDiv(left, budget.loops()), MAX_CREDIT);
   }

@@ -36,7 +36,7 @@ public enum MemoryPurpose {
    * most a sixteenth of the limit; the disks have one too.
    */
   STEP(Measure.LIMIT, 4),
-  /** As {@link #STEP}, without the buffers of clients, in which its request would count twice. */
+  /** As {@link #STEP}, for a gather: without the buffers of clients, which have its request. */
   STEP_WITHOUT_BUFFERS(Measure.LIMIT, 4),
   /**
    * What flows may plan to store, with evictable keys as free. The buffers of clients count only up

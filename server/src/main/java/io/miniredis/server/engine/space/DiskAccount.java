@@ -2,6 +2,7 @@ package io.miniredis.server.engine.space;
 
 import io.miniredis.server.engine.client.PausedCommands;
 import io.miniredis.server.engine.keyspace.WriteRefusal;
+import io.miniredis.server.engine.memory.BacklogLimiter;
 import io.miniredis.server.engine.memory.DiskQuota;
 import io.miniredis.server.engine.memory.DiskQuota.Grant;
 import io.miniredis.server.engine.memory.MemoryBudget;
@@ -53,7 +54,7 @@ public final class DiskAccount {
    * The size of the data at one moment.
    *
    * @param logged {@link DiskQuota#logged}
-   * @param stored {@link MemoryBudget#stored}
+   * @param stored {@link MemoryBudget#storedAnywhere}
    * @param offset the end of the log, on the scale of {@link SnapshotSize#offset}
    */
   public record Usage(long logged, long stored, long offset) {}
@@ -77,16 +78,29 @@ public final class DiskAccount {
   }
 
   /**
-   * Estimates the size of the next snapshot. It is no larger than the data in memory, nor than the
-   * last snapshot plus all changes since. Changes that were logged while the disk was full are not
-   * counted, because they cannot have added data.
+   * Estimates the size of the next snapshot. It is no larger than the data in memory and in the
+   * cache, nor than the last snapshot plus all changes since. Changes that were logged while the
+   * disk was full are not counted, because they cannot have added data.
    */
   public DiskRoom estimate(DiskSpace space, SnapshotSize last, Usage now) {
-    long heapBytes = now.stored - memory.startup();
+    long dataBytes = now.stored - memory.startup();
     long logged = Math.min(now.offset, fullSinceOffset) - last.offset();
-    long growth = Math.max(0, Math.max(logged, heapBytes - last.heapBytes()));
+    long growth = Math.max(0, Math.max(logged, dataBytes - last.dataBytes()));
     return new DiskRoom(
-        space, Math.min(heapBytes, last.bytes()), Math.min(heapBytes, last.bytes() + growth));
+        space,
+        Math.min(dataBytes, last.bytes()),
+        Math.min(dataBytes, last.bytes() + growth),
+        memory.backlog().possibleGrowth());
+  }
+
+  /**
+   * Keeps the cache of waiting jobs out of the room for the next snapshot.
+   *
+   * @param free the most by which it can grow before another file has to be removed
+   */
+  public void limitCache(DiskRoom room, long free) {
+    BacklogLimiter backlog = memory.backlog();
+    backlog.fitInto(room.forCache(backlog.cache().fileBytes(), free));
   }
 
   /**
@@ -139,7 +153,7 @@ public final class DiskAccount {
         last.bytes(),
         logStart,
         now.offset - last.offset(),
-        last.heapBytes() - (now.stored - memory.startup()),
+        last.dataBytes() - (now.stored - memory.startup()),
         since(tookSnapshotNanos));
   }
 }

@@ -1,5 +1,6 @@
 package io.miniredis.server.engine.space;
 
+import io.miniredis.server.engine.memory.BacklogLimiter;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -11,11 +12,16 @@ import java.util.concurrent.TimeUnit;
  * are multiples of {@link DiskSpace#margin}, a small share of the capacity, and let the data take
  * 7/16 of the capacity. For a single server, the snapshot is the base of its append-only file.
  *
+ * <p>The files of jobs on disk are outside the capacity, like those of other programs. They may
+ * grow by a half without new data, so such jobs can take a quarter of the volume. Only new data
+ * must leave that room: a deletion needs no more than what is really free.
+ *
  * @param likelyBytes the expected size of the next snapshot, judging by the last one
  * @param mostBytes its upper bound. Space is kept free for this size, but writes are refused based
  *     on {@code likelyBytes}, so a poor estimate costs only an extra snapshot
+ * @param cacheGrowth {@link BacklogLimiter#possibleGrowth}
  */
-public record DiskRoom(DiskSpace space, long likelyBytes, long mostBytes) {
+public record DiskRoom(DiskSpace space, long likelyBytes, long mostBytes, long cacheGrowth) {
   // Thresholds for the disk space that would be free after log compaction (the capacity minus two
   // snapshots), as multiples of the safety margin DiskSpace.margin().
   private static final double RECOVERED = 5.5;
@@ -34,6 +40,9 @@ public record DiskRoom(DiskSpace space, long likelyBytes, long mostBytes) {
    */
   private static final int COST_OF_GROWTH = 3;
 
+  /** The disk space for each byte of jobs on disk: two snapshots, and the cache with its growth. */
+  private static final double COST_OF_BACKLOG = 3.5;
+
   /**
    * The minimum pause between snapshots. Until then, the measurements do not show the disk space
    * that the last snapshot has freed.
@@ -48,7 +57,7 @@ public record DiskRoom(DiskSpace space, long likelyBytes, long mostBytes) {
    * size.
    */
   public DiskRoom on(DiskSpace other) {
-    return new DiskRoom(other, likelyBytes, mostBytes);
+    return new DiskRoom(other, likelyBytes, mostBytes, cacheGrowth);
   }
 
   private long margins(double count) {
@@ -88,7 +97,7 @@ public record DiskRoom(DiskSpace space, long likelyBytes, long mostBytes) {
    * count as recovered.
    */
   public boolean isFull(boolean wasFull) {
-    return potential() < margins(wasFull ? RECOVERED : FULL) || !canCompact();
+    return potential() - cacheGrowth < margins(wasFull ? RECOVERED : FULL) || !canCompact();
   }
 
   /**
@@ -99,7 +108,7 @@ public record DiskRoom(DiskSpace space, long likelyBytes, long mostBytes) {
    */
   public long allowance(long lag, boolean isFull) {
     if (!isFull) {
-      return Math.floorDiv(headroom() - lag - margins(FLOOR), COST_OF_GROWTH);
+      return Math.floorDiv(headroom() - cacheGrowth - lag - margins(FLOOR), COST_OF_GROWTH);
     }
     return (canCompact() ? headroom() - margins(FLOOR_WHEN_FULL) : spare()) - lag;
   }
@@ -110,7 +119,7 @@ public record DiskRoom(DiskSpace space, long likelyBytes, long mostBytes) {
    */
   public long largestWrite(boolean isFull) {
     if (!isFull) {
-      return (potential() - margins(FLOOR + 0.5)) / COST_OF_GROWTH;
+      return (potential() - cacheGrowth - margins(FLOOR + 0.5)) / COST_OF_GROWTH;
     }
     return canCompact() ? potential() - margins(FLOOR_WHEN_FULL + 0.5) : spare();
   }
@@ -120,7 +129,27 @@ public record DiskRoom(DiskSpace space, long likelyBytes, long mostBytes) {
    * can finish.
    */
   public long reserveForJobs() {
-    return canCompact() ? space.capacity() - 2 * mostBytes - margins(RESERVE_FOR_JOBS) : 0;
+    return canCompact() ? potentialAtWorst() - margins(RESERVE_FOR_JOBS) : 0;
+  }
+
+  private long potentialAtWorst() {
+    return space.capacity() - 2 * mostBytes - cacheGrowth;
+  }
+
+  /**
+   * Returns what this disk leaves for the cache.
+   *
+   * @param size of its files now
+   * @param free the most by which they can grow before another file has to be removed
+   */
+  BacklogLimiter.Volume forCache(long size, long free) {
+    long untilFull = (long) ((potentialAtWorst() - margins(FULL)) / COST_OF_BACKLOG);
+    long besideSnapshot =
+        Math.min(potential() - margins(COMPACTABLE + 0.5), headroom() - margins(0.5));
+    return new BacklogLimiter.Volume(
+        size + untilFull,
+        size + Math.min(free, besideSnapshot),
+        size == 0 ? 0 : cacheGrowth + margins(RECOVERED));
   }
 
   /**
@@ -130,9 +159,10 @@ public record DiskRoom(DiskSpace space, long likelyBytes, long mostBytes) {
    * @param logged the bytes of changes since the last snapshot
    */
   public boolean needsCompaction(long logged) {
+    long forLog = potential() - cacheGrowth;
     return fitsSnapshot()
-        && headroom() < potential() / 2 + margins(1)
-        && logged >= Math.max(potential() / 8, margins(0.25));
+        && headroom() - cacheGrowth < forLog / 2 + margins(1)
+        && logged >= Math.max(forLog / 8, margins(0.25));
   }
 
   /** Whether the disk is so full that no compaction can unblock the waiting writes. */

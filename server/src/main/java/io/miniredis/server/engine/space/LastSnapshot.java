@@ -6,6 +6,6 @@ package io.miniredis.server.engine.space;
  * @param bytes its size on the disk
  * @param logStart the offset from which the log has entries
  * @param logged the bytes of changes since
- * @param deleted by how much the data in memory has shrunk since
+ * @param deleted by how much the data has shrunk since
  */
 public record LastSnapshot(long bytes, long logStart, long logged, long deleted, long ageNanos) {}

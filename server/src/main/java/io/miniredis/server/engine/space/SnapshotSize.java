@@ -5,6 +5,6 @@ package io.miniredis.server.engine.space;
  *
  * @param offset the bytes that had been logged at its moment
  * @param bytes its size on the disk
- * @param heapBytes the size of its data in memory
+ * @param dataBytes the size of its data in memory and in the cache
  */
-public record SnapshotSize(long offset, long bytes, long heapBytes) {}
+public record SnapshotSize(long offset, long bytes, long dataBytes) {}

@@ -97,7 +97,7 @@ class GroupDisksTest {
     for (String capacity : capacities.split(" ", -1)) {
       if (!capacity.equals("-")) {
         long free = (Long.parseLong(capacity) - logged) * MIB - DATA;
-        var room = new DiskRoom(new DiskSpace(free, 0, logged * MIB, DATA), DATA, DATA);
+        var room = new DiskRoom(new DiskSpace(free, 0, logged * MIB, DATA), DATA, DATA, 0);
         var address = new NodeAddress("node", members.size() + 1);
         members.add(new Member(address, room, room.isFull(false), true, 0, 0));
       }
