@@ -52,6 +52,8 @@ final class LogSpace {
   private final DiskQuota quota;
   private final DiskAccount account;
   private final AtomicBoolean measuring = new AtomicBoolean();
+  private final DrainDetector drain = new DrainDetector();
+  private volatile long begunOnDisk;
   private volatile SnapshotSize begun = new SnapshotSize(0, 0, 0);
   private volatile SnapshotSize last = begun;
   private volatile boolean skipsSnapshots;
@@ -88,10 +90,12 @@ final class LogSpace {
   /** Notes the size of the data at the moment of a base. */
   void baseBegins() {
     begun = new SnapshotSize(quota.logged(), 0, dataBytes());
+    begunOnDisk = jobsOnDisk();
   }
 
   void baseWritten() {
     last = new SnapshotSize(begun.offset(), log.aof.baseSize(), begun.dataBytes());
+    drain.restart(begunOnDisk, engine.ticker().nanos());
     measureNow();
   }
 
@@ -99,7 +103,20 @@ final class LogSpace {
   void resumed() {
     long base = log.aof.baseSize();
     last = new SnapshotSize(quota.logged() - (log.aof.size() - base), base, dataBytes());
+    // The server may have stopped between a drain and its rewrite.
+    drain.restart(Math.max(0, base - engine.memory().hardLimit()), engine.ticker().nanos());
     measureNow();
+  }
+
+  private long jobsOnDisk() {
+    return engine.memory().backlog().cache().recordBytes();
+  }
+
+  /** Whether most of the log is a backlog that has left the disk. Must be asked regularly. */
+  boolean hasDrained() {
+    return drain.hasDrained(jobsOnDisk(), engine.ticker().nanos())
+        && log.rewritesByItself()
+        && log.aof.size() > 2 * dataBytes();
   }
 
   private long dataBytes() {

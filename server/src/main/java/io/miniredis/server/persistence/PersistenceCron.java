@@ -73,13 +73,14 @@ final class PersistenceCron {
     AppendOnlyFile aof = log.aof;
     aof.tick();
     log.space.tick();
+    boolean hasDrained = log.space.hasDrained();
     PersistenceJobs.Kind wanted = jobs.nextScheduled();
     if (wanted == PersistenceJobs.Kind.END || (aof.isOn() && !aof.isWanted())) {
       jobs.start(PersistenceJobs.Kind.END, log::turnOff);
     } else if (wanted == PersistenceJobs.Kind.SAVE && mayRead()) {
       persistence.saveInBackground(false);
     } else if (wanted == PersistenceJobs.Kind.REWRITE
-        || isTimeToRewrite(aof)
+        || isTimeToRewrite(aof, hasDrained)
         || isTimeToRetryRewriting()) {
       log.rewriteInBackground();
     } else if (engine.ticker().nanos() - upkeepNanos >= UPKEEP_NANOS
@@ -106,14 +107,17 @@ final class PersistenceCron {
     return engine.readGate().refusal() == null;
   }
 
-  /** Whether the append-only file has grown enough, or has failed and can be rewritten. */
-  private boolean isTimeToRewrite(AppendOnlyFile aof) {
+  /**
+   * Whether the append-only file has grown enough, has a backlog that is gone, or has failed and
+   * can be rewritten.
+   */
+  private boolean isTimeToRewrite(AppendOnlyFile aof, boolean hasDrained) {
     boolean failed = aof.failure() != null || !aof.isOn();
     return appends
         && jobs.current() == PersistenceJobs.Kind.NONE
         && (failed
             ? saveStatus.shouldRetryAppending()
-            : aof.isToBeRewritten() && saveStatus.shouldRewriteAgain());
+            : (aof.isToBeRewritten() || hasDrained) && saveStatus.shouldRewriteAgain());
   }
 
   private boolean isTimeToRetryRewriting() {
@@ -126,7 +130,9 @@ final class PersistenceCron {
 
   private boolean isTimeToSave() {
     SavePoint point = saveStatus.reached(engine.config().get(Settings.SAVE), engine.changes());
-    if (point == null || jobs.current() != PersistenceJobs.Kind.NONE) {
+    if (point == null
+        || jobs.current() != PersistenceJobs.Kind.NONE
+        || (engine.memory().backlog().cache().records() > 0 && !saveStatus.hasRested())) {
       return false;
     }
     LOG.info("{} changes in {} seconds. Saving...", point.changes(), point.seconds());

@@ -2,9 +2,11 @@ package io.miniredis.server.persistence;
 
 import io.miniredis.server.config.type.SavePoint;
 import io.miniredis.server.engine.clock.Clock;
+import io.miniredis.server.engine.memory.BacklogLimiter;
 import io.miniredis.server.persistence.aof.AppendOnlyFile;
 import io.miniredis.server.persistence.snapshot.RdbLoader;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +28,7 @@ final class SaveStatus {
   private volatile RdbLoader.Outcome lastLoad = new RdbLoader.Outcome(0, 0, 0, 0);
   private volatile long lastSaveMillis;
   private volatile long lastSaveTryMillis;
+  private volatile long lastSaveEndMillis;
   private volatile long lastRewriteTryMillis;
   private volatile long changesSaved;
   private volatile long saves;
@@ -95,6 +98,13 @@ final class SaveStatus {
 
   void saveTook(long nanos) {
     lastSaveNanos = nanos;
+    lastSaveEndMillis = clock.millis();
+  }
+
+  /** Whether the pause since the last snapshot is as long as one with jobs on disk asks for. */
+  boolean hasRested() {
+    long pause = Math.abs(clock.millis() - lastSaveEndMillis); // the clock may be set back
+    return TimeUnit.MILLISECONDS.toNanos(pause) >= BacklogLimiter.pauseAfter(lastSaveNanos);
   }
 
   void rewritten() {

@@ -12,6 +12,7 @@ import io.miniredis.server.cluster.spi.NodeAddress;
 import io.miniredis.server.config.Config;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.engine.clock.Clock;
+import io.miniredis.server.engine.memory.BacklogLimiter;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.persistence.digest.DataDigest;
 import java.util.ArrayList;
@@ -43,7 +44,8 @@ import org.slf4j.LoggerFactory;
  * check is repeated, which ends the dispute.
  *
  * <p>A check that a snapshot has prevented, or that has led to a repair, is repeated with
- * exponential backoff.
+ * exponential backoff. While jobs are on disk, checks take at most a tenth of the time, unless an
+ * operator asks for one, or a member has diverged.
  */
 public final class ConsistencyCheck {
   private static final Logger LOG = LoggerFactory.getLogger(ConsistencyCheck.class);
@@ -63,6 +65,7 @@ public final class ConsistencyCheck {
 
   private final NodeAddress self;
   private final GroupMember member;
+  private final ReplicatedKeyspace keyspace;
   private final ClusterRpc rpc;
   private final ControlLoop loop;
   private final LongRequests longRequests;
@@ -81,6 +84,7 @@ public final class ConsistencyCheck {
   private long backoffNanos = FIRST_RETRY_NANOS;
   // The earliest time at which the next periodic check may start.
   private long earliestNanos;
+  private long restedNanos; // the same, while jobs are on disk
 
   /**
    * The result of one attempt to compare the members' data: the verdict, whether a member was too
@@ -111,6 +115,7 @@ public final class ConsistencyCheck {
       Consumer<Boolean> recordDispute) {
     this.self = self;
     this.member = member;
+    this.keyspace = keyspace;
     this.rpc = rpc;
     this.loop = loop;
     this.longRequests = longRequests;
@@ -122,6 +127,7 @@ public final class ConsistencyCheck {
     operations = new Sequence(loop);
     repair = new DataRepair(self, member, log, keyspace, rpc, loop);
     earliestNanos = loop.nanos();
+    restedNanos = earliestNanos;
     digests = new MemberDigests(member, keyspace, repair, rpc, loop, clock);
     work = loop.coalescing(() -> operations.run(this::work));
     member.reportChecksTo(digests);
@@ -248,8 +254,9 @@ public final class ConsistencyCheck {
       return false;
     }
     long interval = TimeUnit.SECONDS.toNanos(config.integer(Settings.CLUSTER_DIGEST_INTERVAL));
-    return isRepeatWanted
-        || (interval > 0 && clock.nanos() - digests.lastCheckNanos() >= interval)
+    boolean isWanted =
+        isRepeatWanted || (interval > 0 && clock.nanos() - digests.lastCheckNanos() >= interval);
+    return (isWanted && (loop.nanos() - restedNanos >= 0 || !keyspace.hasJobsOnDisk()))
         || members.stream().anyMatch(reportsDivergence);
   }
 
@@ -259,8 +266,10 @@ public final class ConsistencyCheck {
     if (waiting.isEmpty() && !isDue()) {
       return Futures.done();
     }
+    long begin = loop.nanos();
     return Futures.attempt(() -> checkAndRepair(member.requireServing(), waiting))
         .whenComplete((isSettled, failure) -> {
+          restedNanos = loop.nanos() + BacklogLimiter.pauseAfter(loop.nanos() - begin);
           waiting.forEach(request -> request.completeExceptionally(NO_LEADER));
           backOff(failure == null && isSettled);
         })

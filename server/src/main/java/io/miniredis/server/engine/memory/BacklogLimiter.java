@@ -65,6 +65,14 @@ public final class BacklogLimiter {
     this.budget = budget;
   }
 
+  /**
+   * The pause after optional work that has read all jobs on disk, such as a save point. Such work
+   * then takes at most a tenth of the time.
+   */
+  public static long pauseAfter(long tookNanos) {
+    return 9 * tookNanos;
+  }
+
   public DiskCache cache() {
     return cache;
   }
