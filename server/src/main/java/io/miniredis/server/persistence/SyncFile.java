@@ -2,10 +2,12 @@ package io.miniredis.server.persistence;
 
 import io.miniredis.server.config.type.FileErrors;
 import io.miniredis.server.persistence.disk.Disk;
+import io.miniredis.server.persistence.rdb.RdbHeader;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -109,6 +111,13 @@ public final class SyncFile implements AutoCloseable {
     if (channel.read(into, position) < 0) {
       throw new EOFException("the temporary snapshot ends at byte " + position);
     }
+  }
+
+  /** Whether its first bytes are those of an RDB file. */
+  public boolean beginsLikeSnapshot() throws IOException {
+    ByteBuffer head = ByteBuffer.allocate(Long.BYTES);
+    read(head, 0);
+    return RdbHeader.matches(new String(head.array(), StandardCharsets.ISO_8859_1));
   }
 
   /** The length in bytes. */

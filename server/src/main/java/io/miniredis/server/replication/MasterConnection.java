@@ -186,9 +186,11 @@ final class MasterConnection implements AutoCloseable {
   /**
    * Receives the snapshot. Its length precedes it, or a mark follows it (diskless).
    *
-   * @param maxBytes of a snapshot that could fit the heap
+   * @param heapBytes of a snapshot that could fit the heap
+   * @param diskBytes by which one with waiting jobs may be larger, since they can move to disk
    */
-  void download(SyncFile file, long maxBytes) throws IOException {
+  void download(SyncFile file, long heapBytes, long diskBytes) throws IOException {
+    long maxBytes = heapBytes + diskBytes;
     timeoutReason = "Timeout receiving bulk data from MASTER";
     String header = readLine();
     Matcher matcher = SNAPSHOT.matcher(header);
@@ -205,10 +207,17 @@ final class MasterConnection implements AutoCloseable {
       file.requireRoom(snapshotSize);
     }
     long reportedNanos = ticker.nanos();
+    boolean mayHaveJobs = false;
     while (!(hasLength ? copyCounted(file) : copyUntil(mark, file))) {
+      if (!mayHaveJobs && snapshotReceived > heapBytes) {
+        mayHaveJobs = file.beginsLikeSnapshot();
+        maxBytes = mayHaveJobs ? maxBytes : heapBytes;
+      }
       if (Math.max(snapshotSize, snapshotReceived) > maxBytes) {
         throw new UnusableDataException(
-            "its snapshot has more than " + maxBytes + " bytes, too many for this server's heap");
+            "its snapshot has more than "
+                + maxBytes
+                + " bytes, too many for this server's heap and disk");
       }
       if (ticker.nanos() - reportedNanos >= PROGRESS_NANOS) {
         reportedNanos = ticker.nanos();

@@ -380,7 +380,8 @@ public final class MasterLink {
     state = State.SYNC;
     long takenNanos = engine.clock().nanos(); // a master replies as it begins the snapshot
     try (SyncFile file = data.newFile()) {
-      master.download(file, 2 * engine.memory().hardLimit());
+      // The disk must hold the jobs twice: in this file, and in the cache.
+      master.download(file, 2 * engine.memory().hardLimit(), data.usableBytes() / 2);
       CompletableFuture<Boolean> loaded = new CompletableFuture<>();
       Thread keeper = threads.newThread(() -> keepAlive(master, loaded));
       keeper.start();
