@@ -531,6 +531,9 @@ tests:
       - { series: 'miniredis_disk_free_bytes{job="mini-redis", instance="good"}', values: 9000x5 }
       - { series: 'miniredis_memory_used_bytes{job="mini-redis", instance="bad"}', values: 2000x5 }
       - { series: 'miniredis_memory_used_bytes{job="mini-redis", instance="good"}', values: 2000x5 }
+      - { series: 'miniredis_disk_free_bytes{job="mini-redis", instance="bad-backlog"}', values: 9000x5 }
+      - { series: 'miniredis_memory_used_bytes{job="mini-redis", instance="bad-backlog"}', values: 2000x5 }
+      - { series: 'miniredis_queue_disk_bytes{job="mini-redis", instance="bad-backlog"}', values: 8000x5 }
     alert_rule_test:
       - { eval_time: 0m, alertname: MiniRedisNoRoomToSave }
       - eval_time: 5m
@@ -538,7 +541,11 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, job: mini-redis, instance: bad }
             exp_annotations:
-              summary: The disk of bad has less free space than its data takes in memory.
+              summary: The disk of bad has less free space than its data takes.
+              runbook: https://github.com/mini-redis/mini-redis/blob/main/docs/reference/alerts.md#miniredisnoroomtosave
+          - exp_labels: { severity: warning, job: mini-redis, instance: bad-backlog }
+            exp_annotations:
+              summary: The disk of bad-backlog has less free space than its data takes.
               runbook: https://github.com/mini-redis/mini-redis/blob/main/docs/reference/alerts.md#miniredisnoroomtosave
   - name: MiniRedisSavePointsSkipped
     interval: 1m
@@ -610,6 +617,10 @@ tests:
       - { series: 'miniredis_memory_waiting_jobs_bytes{job="mini-redis", instance="good"}', values: 1x9 }
       - { series: 'miniredis_memory_waiting_jobs_room_bytes{job="mini-redis", instance="good"}', values: 0x9 }
       - { series: 'miniredis_memory_used_bytes{job="mini-redis", instance="good"}', values: 800x9 }
+      - { series: 'miniredis_memory_waiting_jobs_bytes{job="mini-redis", instance="good-on-disk"}', values: 100x9 }
+      - { series: 'miniredis_memory_waiting_jobs_room_bytes{job="mini-redis", instance="good-on-disk"}', values: 15x9 }
+      - { series: 'miniredis_memory_used_bytes{job="mini-redis", instance="good-on-disk"}', values: 800x9 }
+      - { series: 'miniredis_queue_disk_room_bytes{job="mini-redis", instance="good-on-disk"}', values: 9000x9 }
     alert_rule_test:
       - eval_time: 20m
         alertname: MiniRedisBacklogAlmostFull
@@ -619,6 +630,38 @@ tests:
               summary: The waiting jobs on bad take more than 80 % of their share of the memory.
               runbook: https://github.com/mini-redis/mini-redis/blob/main/docs/reference/alerts.md#miniredisbacklogalmostfull
       - { eval_time: 40m, alertname: MiniRedisBacklogAlmostFull }
+  - name: MiniRedisBacklogDiskAlmostFull
+    interval: 5m
+    input_series:
+      - { series: 'miniredis_queue_disk_bytes{job="mini-redis", instance="bad"}', values: 900x4 100x4 }
+      - { series: 'miniredis_queue_disk_room_bytes{job="mini-redis", instance="bad"}', values: 100x4 900x4 }
+      - { series: 'miniredis_queue_disk_limit_bytes{job="mini-redis", instance="bad"}', values: 1000x9 }
+      - { series: 'miniredis_queue_disk_bytes{job="mini-redis", instance="good-replica"}', values: 900x9 }
+      - { series: 'miniredis_queue_disk_room_bytes{job="mini-redis", instance="good-replica"}', values: 0x9 }
+      - { series: 'miniredis_queue_disk_limit_bytes{job="mini-redis", instance="good-replica"}', values: 0x9 }
+    alert_rule_test:
+      - eval_time: 20m
+        alertname: MiniRedisBacklogDiskAlmostFull
+        exp_alerts:
+          - exp_labels: { severity: warning, job: mini-redis, instance: bad }
+            exp_annotations:
+              summary: The waiting jobs on bad take more than 80 % of their disk space.
+              runbook: https://github.com/mini-redis/mini-redis/blob/main/docs/reference/alerts.md#miniredisbacklogdiskalmostfull
+      - { eval_time: 40m, alertname: MiniRedisBacklogDiskAlmostFull }
+  - name: MiniRedisBacklogWriteFailed
+    interval: 5m
+    input_series:
+      - { series: 'miniredis_queue_disk_last_write_status{job="mini-redis", instance="bad"}', values: 0x4 1x4 }
+      - { series: 'miniredis_queue_disk_last_write_status{job="mini-redis", instance="good"}', values: 1x9 }
+    alert_rule_test:
+      - eval_time: 20m
+        alertname: MiniRedisBacklogWriteFailed
+        exp_alerts:
+          - exp_labels: { severity: warning, job: mini-redis, instance: bad }
+            exp_annotations:
+              summary: bad cannot move waiting jobs to disk.
+              runbook: https://github.com/mini-redis/mini-redis/blob/main/docs/reference/alerts.md#miniredisbacklogwritefailed
+      - { eval_time: 40m, alertname: MiniRedisBacklogWriteFailed }
   # Two members export each queue: "bad" must raise one alert, which then clears.
   - name: MiniRedisQueueNoWorker
     interval: 5m

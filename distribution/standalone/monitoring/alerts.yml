@@ -259,11 +259,13 @@ groups:
           summary: "{{ $labels.instance }} could not rewrite its append-only file, which keeps growing."
           runbook: https://github.com/mini-redis/mini-redis/blob/main/docs/reference/alerts.md#miniredisaofrewritefailed
       - alert: MiniRedisNoRoomToSave
-        expr: miniredis_disk_free_bytes < miniredis_memory_used_bytes
+        expr: |
+          miniredis_disk_free_bytes
+            < (miniredis_memory_used_bytes + miniredis_queue_disk_bytes or miniredis_memory_used_bytes)
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: "The disk of {{ $labels.instance }} has less free space than its data takes in memory."
+          summary: "The disk of {{ $labels.instance }} has less free space than its data takes."
           runbook: https://github.com/mini-redis/mini-redis/blob/main/docs/reference/alerts.md#miniredisnoroomtosave
       - alert: MiniRedisSavePointsSkipped
         expr: miniredis_rdb_save_points_skipped == 1
@@ -293,14 +295,33 @@ groups:
           runbook: https://github.com/mini-redis/mini-redis/blob/main/docs/reference/alerts.md#miniredismemoryalmostfull
       - alert: MiniRedisBacklogAlmostFull
         # A server that other data has filled has the alerts for its memory.
+        # One that moves jobs to disk keeps a 64th of its memory limit free for them.
         expr: |
           miniredis_memory_waiting_jobs_room_bytes < miniredis_memory_waiting_jobs_bytes / 4
             and miniredis_memory_waiting_jobs_bytes > miniredis_memory_used_bytes / 64
+            unless (miniredis_queue_disk_room_bytes > 0
+              and miniredis_memory_waiting_jobs_room_bytes > miniredis_memory_used_bytes / 128)
         for: 5m
         labels: { severity: warning }
         annotations:
           summary: "The waiting jobs on {{ $labels.instance }} take more than 80 % of their share of the memory."
           runbook: https://github.com/mini-redis/mini-redis/blob/main/docs/reference/alerts.md#miniredisbacklogalmostfull
+      - alert: MiniRedisBacklogDiskAlmostFull
+        expr: |
+          miniredis_queue_disk_room_bytes < miniredis_queue_disk_bytes / 4
+            and miniredis_queue_disk_limit_bytes > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "The waiting jobs on {{ $labels.instance }} take more than 80 % of their disk space."
+          runbook: https://github.com/mini-redis/mini-redis/blob/main/docs/reference/alerts.md#miniredisbacklogdiskalmostfull
+      - alert: MiniRedisBacklogWriteFailed
+        expr: miniredis_queue_disk_last_write_status == 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} cannot move waiting jobs to disk."
+          runbook: https://github.com/mini-redis/mini-redis/blob/main/docs/reference/alerts.md#miniredisbacklogwritefailed
   # Every member and replica exports the same queues, so these rules take the maximum.
   # The counters of queue="*" jump when queues enter or leave that sum.
   - name: mini-redis-queues

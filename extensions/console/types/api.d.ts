@@ -233,6 +233,7 @@ type ServerInfo = Record<
   | 'loading'
   | `rdb_${'last_save_time' | 'last_bgsave_status' | 'bgsave_in_progress' | 'saves'}`
   | `aof_${'enabled' | 'last_write_status' | 'rewrite_in_progress'}`
+  | `queue_disk_${'jobs' | 'bytes' | 'limit' | 'room'}`
   | 'total_commands_processed'
   | 'instantaneous_ops_per_sec'
   | `keyspace_${'hits' | 'misses'}`

@@ -110,6 +110,8 @@ interface QueueInfo
   'dead-letters'?: number;
   letters?: number;
   'waits-for'?: 'pause' | 'rate' | 'lease' | 'isolation' | 'group' | 'memory';
+  'on-disk'?: number;
+  'disk-bytes'?: number;
   'gathers-waiting'?: number;
   'no-worker'?: number;
   'next-group'?: Stored;

@@ -80,6 +80,12 @@ final class InfoMetrics {
       gauge aof_rewrite_in_progress aof_rewrite_in_progress 1 while the append-only file is being rewritten.
       gauge aof_current_size_bytes aof_current_size Size of the append-only file; 0 if it is off.
       counter aof_delayed_fsync_total aof_delayed_fsync Times that commands had to wait for a slow fsync.
+      gauge queue_disk_jobs queue_disk_jobs Jobs of all queues that have moved from memory to disk.
+      gauge queue_disk_bytes queue_disk_bytes Size of the cache files of the jobs on disk.
+      gauge queue_disk_limit_bytes queue_disk_limit The queue-disk-limit in effect; 0 if puts stop at the memory.
+      gauge queue_disk_room_bytes queue_disk_room Bytes by which the cache files may grow, until queue-disk-limit or the disk refuses puts.
+      gauge queue_disk_erasing_files queue_disk_erasing Cache files that may still have bytes of erased jobs.
+      gauge queue_disk_last_write_status queue_disk_last_write_status 0 while jobs cannot move to disk, otherwise 1.
       gauge connected_slaves connected_slaves Replicas that follow this server by REPLICAOF.
       gauge master_repl_offset master_repl_offset Bytes of the replication stream that this server has written or applied.
       gauge master_link_up master_link_status 1 if the link to the master is up. Only a replica has it.
@@ -151,6 +157,8 @@ final class InfoMetrics {
       gauge queue_jobs{state="leased"} leased
       gauge queue_jobs{state="suspended"} suspended
       gauge queue_jobs{state="dead"} dead
+      gauge queue_on_disk_jobs on_disk Jobs of a queue that have moved from memory to disk.
+      gauge queue_on_disk_bytes disk_bytes Size of the jobs of a queue that are on disk.
       gauge queue_oldest_ready_seconds oldest_ready_ms Time since the oldest ready job became ready.
       gauge queue_unattended_seconds unattended_ms Time for which a job could have been delivered, while none was leased.
       gauge queue_stalled_seconds stalled_ms Time for which flows have waited for memory without progress. 0 on followers.

@@ -13,6 +13,7 @@ import io.miniredis.server.engine.keyspace.DatabaseStats;
 import io.miniredis.server.engine.keyspace.LoadingState;
 import io.miniredis.server.engine.keyspace.ReplicationRole;
 import io.miniredis.server.engine.keyspace.WriteRefusal;
+import io.miniredis.server.engine.memory.BacklogLimiter;
 import io.miniredis.server.engine.memory.MemoryBudget;
 import io.miniredis.server.engine.memory.MemoryPurpose;
 import io.miniredis.server.persistence.BackupScheduler;
@@ -53,6 +54,7 @@ final class ConsoleDiagnosis {
       diagnosis.reportLoading();
     } else {
       diagnosis.checkMemory();
+      diagnosis.checkBacklogOnDisk();
       diagnosis.checkJobs();
     }
     diagnosis.checkDisk();
@@ -134,6 +136,38 @@ final class ConsoleDiagnosis {
       critical("memory", "Memory is full", "Writes get OOM errors. " + advice);
     } else {
       warning("memory", "Memory is almost full", "Large writes may get OOM errors. " + advice);
+    }
+  }
+
+  /** A disk that is full has its own banner. */
+  private void checkBacklogOnDisk() {
+    BacklogLimiter backlog = engine.memory().backlog();
+    long bytes = backlog.cache().fileBytes();
+    String advice =
+        "Add workers, delete jobs, or "
+            + (backlog.volume().fullAt() < backlog.allowance()
+                ? "add disk space."
+                : "raise queue-disk-limit.");
+    if (backlog.writeFailure() != null) {
+      warning(
+          "backlog",
+          "Waiting jobs cannot move to disk",
+          "Puts get OOM errors once the memory is full. Free space in dir, or check its disk and"
+              + " permissions. The log has the cause.");
+    } else if (backlog.isFull()) {
+      critical(
+          "backlog",
+          "Waiting jobs have reached queue-disk-limit",
+          "Puts to long queues get OOM errors, while other writes go on. " + advice);
+    } else if (backlog.allowance() > 0
+        && backlog.room() < bytes / 4 // as in the alert rule
+        && !engine.memory().disk().isFull()) {
+      warning(
+          "backlog",
+          "Waiting jobs have used "
+              + 100 * bytes / (bytes + backlog.room())
+              + " % of their disk space",
+          "At the limit, puts get OOM errors. " + advice);
     }
   }
 

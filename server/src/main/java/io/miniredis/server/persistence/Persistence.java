@@ -4,6 +4,7 @@ import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.engine.Engine;
 import io.miniredis.server.engine.ReadGate;
 import io.miniredis.server.engine.clock.Timeouts;
+import io.miniredis.server.engine.memory.BacklogLimiter;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.persistence.PersistenceLifecycle.State;
 import io.miniredis.server.persistence.aof.AppendOnlyFile;
@@ -102,6 +103,11 @@ public final class Persistence {
   /** The verified backups in {@code backup-dir}. */
   public BackupScheduler backupScheduler() {
     return backupScheduler;
+  }
+
+  /** The waiting jobs on disk. */
+  public BacklogLimiter backlog() {
+    return engine.memory().backlog();
   }
 
   /** The operation that replaces all data. */

@@ -17,6 +17,7 @@ final class Overview {
               + "|(connected|blocked)_clients|used_memory|maxmemory(_policy)?|jvm_heap_limit"
               + "|loading|rdb_(last_save_time|last_bgsave_status|bgsave_in_progress|saves)"
               + "|aof_(enabled|last_write_status|rewrite_in_progress)"
+              + "|queue_disk_(jobs|bytes|limit|room)"
               + "|total_commands_processed|instantaneous_ops_per_sec|keyspace_(hits|misses)"
               + "|evicted_keys|sample_\\d+|last_stall_.*"
               + "|role|slave\\d+|slave_repl_offset|master_(host|port|link_status|repl_offset)"

@@ -3,10 +3,12 @@ package io.miniredis.server.command.server;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.keyspace.LoadingState;
 import io.miniredis.server.engine.keyspace.SnapshotProgress;
+import io.miniredis.server.engine.memory.BacklogLimiter;
 import io.miniredis.server.persistence.BackupScheduler;
 import io.miniredis.server.persistence.Backups;
 import io.miniredis.server.persistence.Persistence;
 import io.miniredis.server.persistence.PersistenceInfo;
+import io.miniredis.server.value.cache.DiskCache;
 
 /** INFO persistence: loading progress and the state of saving. */
 final class InfoPersistence {
@@ -26,6 +28,7 @@ final class InfoPersistence {
     writeFiles(text, loading, snapshotProgress, info)
         .put("backup_in_progress", backups.status().isRunning() || scheduler.isWriting() ? 1 : 0);
     writeBackups(text, scheduler).zeros("module_fork_in_progress", "module_fork_last_cow_size");
+    writeBacklog(text, persistence.backlog());
     if (info.isAppending()) {
       text.put("aof_current_size", info.appendedBytes())
           .put("aof_base_size", info.baseBytes())
@@ -88,6 +91,17 @@ final class InfoPersistence {
         .put("backup_last_size", scheduled.bytes())
         .put("backup_consecutive_failures", scheduled.consecutiveFailures())
         .put("backup_failures", scheduled.failures());
+  }
+
+  /** The fields of the jobs on disk, which the metrics have too. They need no lock. */
+  static void writeBacklog(InfoText text, BacklogLimiter backlog) {
+    DiskCache cache = backlog.cache();
+    text.put("queue_disk_jobs", cache.records())
+        .put("queue_disk_bytes", cache.fileBytes())
+        .put("queue_disk_limit", backlog.allowance())
+        .put("queue_disk_room", backlog.room())
+        .put("queue_disk_erasing", cache.filesToErase())
+        .put("queue_disk_last_write_status", status(backlog.writeFailure() != null));
   }
 
   private static String status(boolean failed) {

@@ -59,6 +59,7 @@ public final class UnlockedInfo {
         .put("aof_current_size", info.appendedBytes())
         .put("aof_delayed_fsync", info.timesLate());
     InfoPersistence.writeBackups(text, persistence.backupScheduler());
+    InfoPersistence.writeBacklog(text, persistence.backlog());
     persistence.freeDiskBytes().ifPresent(bytes -> text.put("disk_free_bytes", bytes));
   }
 

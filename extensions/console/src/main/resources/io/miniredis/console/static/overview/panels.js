@@ -1,6 +1,6 @@
 // The tables below the charts.
 import { h, tags } from '../core/dom.js';
-import { count, dateTime, duration, micros, moment } from '../core/format.js';
+import { count, dateTime, duration, micros, moment, size } from '../core/format.js';
 import { Badge, Card, Empty, Facts, mono } from '../ui/parts.js';
 import { column, numberColumn, Table } from '../ui/table.js';
 import { commandStats, fieldsLike, parts } from './samples.js';
@@ -73,6 +73,14 @@ export function Stalls({ info }) {
   );
 }
 
+/** @param {ServerInfo} info */
+function jobsOnDisk(info) {
+  const bytes = Number(info.queue_disk_bytes);
+  const limit = Math.min(Number(info.queue_disk_limit), bytes + Number(info.queue_disk_room));
+  const space = limit > 0 ? `${size(bytes)} of ${size(limit)}` : size(bytes);
+  return `${count(Number(info.queue_disk_jobs))} (${space})`;
+}
+
 /** @param {{ info: ServerInfo, settings: OverviewReply['settings'] }} props */
 export function Persistence({ info, settings }) {
   const isReplicated = info.replication_group_state !== undefined;
@@ -92,6 +100,7 @@ export function Persistence({ info, settings }) {
         ? 'none since startup'
         : dateTime(Number(info.rdb_last_save_time) * 1000),
     'Changes since then': changes && count(Number(changes)),
+    'Jobs on disk': Number(info.queue_disk_jobs) > 0 && jobsOnDisk(info),
     Eviction: info.maxmemory_policy,
     Loading: info.loading === '1' && h(Badge, { tone: 'warn' }, 'in progress'),
   };

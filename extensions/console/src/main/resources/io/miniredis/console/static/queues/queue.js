@@ -3,7 +3,7 @@ import { useRef } from 'preact/hooks';
 import { isError, orThrow, run, tryAll } from '../core/api.js';
 import { isCut, show, startOf } from '../core/bytes.js';
 import { h, tags } from '../core/dom.js';
-import { compact, count, dateTime, duration } from '../core/format.js';
+import { compact, count, dateTime, duration, size } from '../core/format.js';
 import { useAction, useLoad, usePermissions } from '../core/hooks.js';
 import { go, hrefInDatabase, hrefWith } from '../core/router.js';
 import { useOutcome } from '../ui/bulk-dialog.js';
@@ -111,6 +111,7 @@ function Content({ name, params, info, ofGroup, consumers, repeats, samples, onC
   const aside = div(
     { class: 'stack' },
     h(Rates, { samples }),
+    h(OnDisk, { info }),
     !isError(consumers) && h(Consumers, { consumers }),
     !isError(repeats) && h(Repeats, { name, repeats, onChange }),
     h(Rules, { info }),
@@ -199,6 +200,13 @@ function StateTabs({ info, ofGroup, current }) {
 
 /** @param {{ jobs: number, look: string }} counted */
 const figure = ({ jobs, look }) => span({ class: `figure ${look}` }, count(jobs));
+
+/** @param {{ info: QueueInfo }} props */
+function OnDisk({ info }) {
+  const { 'on-disk': jobs = 0, 'disk-bytes': bytes = 0 } = info;
+  const facts = { Jobs: count(jobs), Size: size(bytes) };
+  return jobs > 0 && h(Card, { title: 'On disk' }, h(Facts, { facts }));
+}
 
 /** @param {{ samples: QueueSample[] }} props */
 function Rates({ samples }) {
