@@ -209,6 +209,37 @@ class SmallVolumeTest {
   }
 
   @Test
+  void aBacklogOnDiskTakesAQuarterAndCanFailAndDrainAlsoAfterARestart() {
+    start("maxmemory", "4mb", "save", "1 1");
+    int jobs = putUntilRefused();
+    assertThat(jobs).isBetween(JOBS_IN_VOLUME / 5, JOBS_IN_VOLUME / 3);
+    assertThat(reports("queue_disk_room:0")).isTrue();
+    String fail =
+        "local id = redis.call('Q.GET', KEYS[1], 'NOWAIT')[1][2]"
+            + " return redis.call('Q.FAIL', KEYS[1], id, 'DELAY', 0)";
+    for (int i = 0; i < jobs; i++) {
+      assertThat(client.send("EVAL", fail, "1", "q")).doesNotStartWith("-");
+    }
+    shutDown("SHUTDOWN");
+
+    start("maxmemory", "4mb");
+    finish(jobs);
+    awaitRoom();
+  }
+
+  @Test
+  void aBacklogOnDiskDrainsAfterAnotherProgramHasFilledTheDisk() throws IOException {
+    start("maxmemory", "4mb");
+    put(600);
+    Path reserve = directory.resolve("appendonlydir/appendonly.aof.reserve");
+    Await.patiently("it has its reserve", () -> reserve.toFile().length() == DiskReserve.BYTES);
+    disk.fill();
+    finish(600 + putUntilRefused());
+    disk.free();
+    awaitRoom();
+  }
+
+  @Test
   void aReplicaWaitsForItsRewritesInsteadOfFillingTheDisk() {
     try (MiniRedis master = MiniRedis.start();
         TestClient writer = new TestClient("127.0.0.1", master.port())) {

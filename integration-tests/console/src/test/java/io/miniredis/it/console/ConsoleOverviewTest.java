@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.miniredis.server.MiniRedis;
 import io.miniredis.testkit.Await;
 import io.miniredis.testkit.TestClient;
+import java.nio.file.Path;
 import java.util.Collections;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -101,6 +103,31 @@ class ConsoleOverviewTest {
     assertThat(page.post("health", "{}").body()).contains(finding);
     server.execute("CONFIG", "SET", "maxmemory", "4mb");
     assertThat(page.post("health", "{}").body()).doesNotContain("Memory is", "Waiting jobs");
+  }
+
+  @Test
+  void aBacklogOnDiskHasFiguresAndFindingsNearItsLimit(@TempDir Path directory) {
+    try (MiniRedis durable =
+        MiniRedis.builder()
+            .console()
+            .config("dir", directory.toString())
+            .config("maxmemory", "4mb")
+            .start()) {
+      ConsoleSession itsPage = new ConsoleSession(durable);
+      itsPage.signIn("{}");
+      for (int i = 0; i < 320; i++) {
+        durable.execute("Q.PUT", "jobs", "x".repeat(16 << 10));
+      }
+      assertThat(itsPage.post("overview", "{}").body()).contains("queue_disk_jobs");
+      assertThat(itsPage.post("health", "{}").body()).doesNotContain("Waiting jobs");
+
+      String field = durable.execute("INFO").text().split("queue_disk_bytes:", 2)[1];
+      long bytes = Long.parseLong(field.lines().findFirst().orElseThrow());
+      durable.execute("CONFIG", "SET", "queue-disk-limit", Long.toString(bytes * 6 / 5));
+      assertThat(itsPage.post("health", "{}").body()).contains("% of their disk space");
+      durable.execute("CONFIG", "SET", "queue-disk-limit", "1mb");
+      assertThat(itsPage.post("health", "{}").body()).contains("have reached queue-disk-limit");
+    }
   }
 
   @Test
