@@ -100,6 +100,7 @@ public final class DataReplacer {
     backups.invalidate(source.description + " has replaced the data");
     if (!source.keepsOldData()) {
       engine.dataset().clear(); // also notifies WATCH, blocked clients and extensions
+      engine.backlogUpkeep().releaseAll();
       functions.clear();
     }
     engine.clientSideCaching().flushed();

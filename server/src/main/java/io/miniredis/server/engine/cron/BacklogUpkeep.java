@@ -73,6 +73,16 @@ public final class BacklogUpkeep {
     }
   }
 
+  /**
+   * Gives up the files of the data that a load is about to replace, so that the disk need not hold
+   * both backlogs. The keyspace is empty, and all shards are locked.
+   */
+  public void releaseAll() {
+    if (cache.isInUse() && !conditions.has(ServerConditions.SNAPSHOT)) {
+      cache.retainOnly(Set.of());
+    }
+  }
+
   /** Moves jobs to disk for as long as memory is short, between two keys of a load. */
   public void relieveLoad() {
     if (limiter.overflow(true).surplus(memory.waitingJobs(), 0) > STEP_BYTES) {
