@@ -99,7 +99,8 @@ final class QRetry implements Command {
     reserveEffects(call, jobs, step);
     int n = 0;
     for (QueueJob each : jobs) {
-      if (retry(call, queue, each, payload, step)) {
+      QueueJob found = queue.find(each.id(new Slice())); // it may be a copy
+      if (found != null && retry(call, queue, found, payload, step)) {
         n++;
       }
     }
@@ -120,7 +121,7 @@ final class QRetry implements Command {
       queue.forEach(JobState.READY, 0, Integer.MAX_VALUE, each -> addLetter(each, jobs));
     } else {
       JobGroup group = queue.group(options.group);
-      jobs.addAll(group == null ? List.of() : GroupOrder.byDeath(group));
+      jobs.addAll(group == null ? List.of() : GroupOrder.byDeath(queue, group));
       reverseHolders(queue, jobs);
     }
     String origin = options.origin;
@@ -150,14 +151,17 @@ final class QRetry implements Command {
   /** Ends the backoff of a group's failed jobs, and replies with their number. */
   private static void wake(Call call, QueueValue queue, Slice name) {
     JobGroup group = queue.group(name);
-    List<QueueJob> jobs =
-        group == null
-            ? new ArrayList<>()
-            : GroupOrder.inState(queue.options(), group, JobState.DELAYED);
+    List<QueueJob> jobs = new ArrayList<>();
+    if (group != null) {
+      GroupOrder.forEach(queue, group, JobState.DELAYED, 0, Long.MAX_VALUE, jobs::add);
+    }
     jobs.removeIf(job -> !job.awaitsRetry());
     jobs.sort(Comparator.comparingLong(QueueJob::putAt));
     reserveEffects(call, jobs, null);
-    jobs.forEach(job -> QueueOperations.RESCHEDULE.apply(call, queue, job, 0, job.priority()));
+    for (QueueJob copy : jobs) {
+      QueueJob job = Objects.requireNonNull(queue.find(copy.id(new Slice())));
+      QueueOperations.RESCHEDULE.apply(call, queue, job, 0, job.priority());
+    }
     call.reply().integer(jobs.size());
     if (!jobs.isEmpty()) {
       call.changed(1, QueueEvents.RETRY);

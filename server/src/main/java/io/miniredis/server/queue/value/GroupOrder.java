@@ -18,7 +18,8 @@ public final class GroupOrder {
   private static final Comparator<QueueJob> BY_DEATH =
       Comparator.comparingLong(GroupOrder::diedAt)
           .thenComparing(OFFERED_FIRST)
-          .thenComparing(BY_RANK);
+          .thenComparing(BY_RANK)
+          .thenComparing(DelayedJobs.BY_PUT);
 
   private GroupOrder() {}
 
@@ -28,7 +29,7 @@ public final class GroupOrder {
    */
   public static List<QueueJob> inState(QueueOptions options, JobGroup group, JobState state) {
     Comparator<QueueJob> order = state == JobState.READY ? ofDelivery(options) : BY_RANK;
-    return sorted(group, job -> job.state == state, order.thenComparingLong(QueueJob::putAt));
+    return sorted(group, job -> job.state == state, order.thenComparing(DelayedJobs.BY_PUT));
   }
 
   /** Visits a page of all the jobs in a state, in that order. Those on disk are copies. */
@@ -60,9 +61,21 @@ public final class GroupOrder {
         .thenComparing(options.order() == QueueOrder.LIFO ? BY_RANK.reversed() : BY_RANK);
   }
 
-  /** The dead jobs and the dead letters of other queues, in the order of their deaths. */
-  public static List<QueueJob> byDeath(JobGroup group) {
-    return sorted(group, job -> job.state == JobState.DEAD || job.origin() != null, BY_DEATH);
+  /**
+   * The dead jobs and the dead letters of other queues, in the order of their deaths. Those on disk
+   * are copies.
+   */
+  public static List<QueueJob> byDeath(QueueValue queue, JobGroup group) {
+    List<QueueJob> jobs = new ArrayList<>();
+    for (JobState state : JobState.values()) {
+      forEach(queue, group, state, 0, Long.MAX_VALUE, job -> {
+        if (state == JobState.DEAD || job.origin() != null) {
+          jobs.add(job);
+        }
+      });
+    }
+    jobs.sort(BY_DEATH);
+    return jobs;
   }
 
   /** Whether a retry puts the job at the front of its group, which it holds. */
