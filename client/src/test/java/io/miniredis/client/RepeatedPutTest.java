@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -121,6 +122,9 @@ class RepeatedPutTest {
         .extracting(Job::id)
         .isEqualTo(ids)
         .endsWith("mine");
+    assertThat(ids.subList(0, 3))
+        .isSorted()
+        .allMatch(id -> UUID.fromString(id.substring(0, 36)).version() == 7);
   }
 
   @Test

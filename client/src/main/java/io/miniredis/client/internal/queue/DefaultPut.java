@@ -14,7 +14,6 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -167,7 +166,7 @@ public final class DefaultPut implements FrameworkPut {
    */
   DefaultPut withIds() {
     return ids().isEmpty() && !isGather()
-        ? new DefaultPut(call, options, UUID.randomUUID().toString(), position)
+        ? new DefaultPut(call, options, JobIds.next(), position)
         : this;
   }
 
