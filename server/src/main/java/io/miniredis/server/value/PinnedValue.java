@@ -25,6 +25,14 @@ public interface PinnedValue {
     long busySince();
   }
 
+  /** What a value remembers of earlier commands. */
+  interface History {
+    /** The heap size of its idempotency tokens. */
+    long tokenBytes();
+  }
+
+  History history();
+
   /**
    * Reads the figures. The shard is locked.
    *

@@ -781,6 +781,10 @@ public final class DatabaseShard {
     return pinnedKeys.backlogBytes(ofShortQueues);
   }
 
+  long tokenBytes() {
+    return pinnedKeys.tokenBytes();
+  }
+
   private boolean isEvictable(int address) {
     return !(records.objectValue(address) instanceof PinnedValue) && !isProtected(address);
   }

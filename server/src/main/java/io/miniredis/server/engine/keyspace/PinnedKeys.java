@@ -1,7 +1,9 @@
 package io.miniredis.server.engine.keyspace;
 
 import io.miniredis.server.value.PinnedValue;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
+import java.util.Map;
 import java.util.Set;
 
 /**
@@ -11,11 +13,18 @@ import java.util.Set;
 final class PinnedKeys {
   private static final long ENTRY_BYTES = 48;
 
+  /** The part of {@link #tokenBytes} that was counted for one key. */
+  private static final class CountedTokens {
+    long bytes;
+  }
+
   private final Set<KeyEntry> keys = new LinkedHashSet<>();
+  private final Map<KeyEntry, CountedTokens> withTokens = new HashMap<>();
   private int expiring;
   private long valueBytes;
   private long backlogBytes;
   private long shortBacklogBytes;
+  private long tokenBytes;
 
   /**
    * The highest ID, such as a job ID, that any deleted value had issued. New values continue after
@@ -40,6 +49,7 @@ final class PinnedKeys {
       expiring -= expires ? 1 : 0;
       valueBytes -= entry.accounted;
       countBacklog(value, 0);
+      countTokens(entry, 0);
       lastRemovedId = Math.max(lastRemovedId, value.lastId());
     }
   }
@@ -49,6 +59,7 @@ final class PinnedKeys {
     if (!keys.isEmpty() && entry.value instanceof PinnedValue value) {
       valueBytes += deltaBytes;
       countBacklog(value, value.backlogBytes());
+      countTokens(entry, value.history().tokenBytes());
     }
   }
 
@@ -56,6 +67,21 @@ final class PinnedKeys {
     long before = value.swapCountedBacklog(bytes);
     backlogBytes += bytes - before;
     shortBacklogBytes += ifShort(bytes) - ifShort(before);
+  }
+
+  private void countTokens(KeyEntry entry, long bytes) {
+    if (bytes > 0) {
+      CountedTokens counted = withTokens.computeIfAbsent(entry, _ -> new CountedTokens());
+      tokenBytes += bytes - counted.bytes;
+      counted.bytes = bytes;
+    } else if (tokenBytes > 0 && withTokens.remove(entry) instanceof CountedTokens counted) {
+      tokenBytes -= counted.bytes;
+    }
+  }
+
+  /** The sum of {@link PinnedValue.History#tokenBytes}. */
+  long tokenBytes() {
+    return tokenBytes;
   }
 
   /** Has a margin, so that no queue leaves the sum by a put that it got for being short. */
@@ -87,15 +113,17 @@ final class PinnedKeys {
   }
 
   long heapBytes() {
-    return keys.size() * ENTRY_BYTES;
+    return (keys.size() + withTokens.size()) * ENTRY_BYTES;
   }
 
   void clear() {
     keys.clear();
+    withTokens.clear();
     expiring = 0;
     lastRemovedId = 0;
     valueBytes = 0;
     backlogBytes = 0;
     shortBacklogBytes = 0;
+    tokenBytes = 0;
   }
 }

@@ -323,6 +323,16 @@ public final class Shard {
     return bytes;
   }
 
+  /** The bytes of the idempotency tokens of queues. Without the lock, it may be a moment old. */
+  public long tokenBytes() {
+    long bytes = 0;
+    for (int i = 0; i < used; i++) {
+      DatabaseShard k = databases[i];
+      bytes += k == null ? 0 : k.tokenBytes();
+    }
+    return bytes;
+  }
+
   /** Returns the shard's heap size in bytes as of the last {@link #recount}. Needs no lock. */
   public long counted() {
     return counted;

@@ -241,6 +241,7 @@ public final class MemoryBudget {
     long reserve = Math.min(limit() / 16, limits.ceiling(purpose) - limits.data());
     return switch (purpose) {
       case EXPENDABLE -> -excess(buffers) - limit() / 8;
+      case TOKENS -> limit() / 4 - tokenBytes();
       case OPTIONAL -> isCache() ? Long.MAX_VALUE : room(MemoryPurpose.EXPENDABLE);
       case JOBS, SHORTER_QUEUE -> {
         long jobs = waitingJobs();
@@ -289,6 +290,14 @@ public final class MemoryBudget {
     long bytes = 0;
     for (Shard shard : shards) {
       bytes += shard.backlogBytes(ofShortQueues);
+    }
+    return bytes;
+  }
+
+  private long tokenBytes() {
+    long bytes = 0;
+    for (Shard shard : shards) {
+      bytes += shard.tokenBytes();
     }
     return bytes;
   }

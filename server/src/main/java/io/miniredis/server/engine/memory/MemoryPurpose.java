@@ -18,6 +18,8 @@ public enum MemoryPurpose {
 
   /** Data that is dropped when memory gets short, even in a cache: seven eighths of the limit. */
   EXPENDABLE(Measure.LIMIT, 0),
+  /** The idempotency tokens of all queues: a quarter of the limit. */
+  TOKENS(Measure.LIMIT, 0),
   /** As {@link #EXPENDABLE}, but unlimited while other keys can be evicted. */
   OPTIONAL(Measure.LIMIT, 0),
   /**

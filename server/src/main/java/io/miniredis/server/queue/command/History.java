@@ -1,5 +1,7 @@
 package io.miniredis.server.queue.command;
 
+import static io.miniredis.server.queue.value.JobHistory.TOKENS_PER_CHECK;
+
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.memory.MemoryPurpose;
 import io.miniredis.server.engine.spec.FeatureVersion;
@@ -19,6 +21,12 @@ import org.jspecify.annotations.Nullable;
  * <p>A full server evicts history so that draining a queue frees memory; idle queues do so a little
  * earlier, to leave room for new jobs. Results and idempotency tokens, on which clients rely, are
  * evicted last.
+ *
+ * <p>The tokens of all queues share {@link MemoryPurpose#TOKENS}, by a dynamic threshold as ports
+ * share the buffer of a switch (Choudhury and Hahne, 1998): a queue may take three quarters of what
+ * the others leave. So the sum stays within the budget, a queue with few tokens keeps them during
+ * another one's import, and busy queues converge to equal shares. A command evicts only the tokens
+ * of its own queue, whose lock it holds; an idle queue yields at its next memory check.
  */
 final class History {
   private static final int MAX_TEXT_LENGTH_WHEN_FULL = 64;
@@ -69,8 +77,8 @@ final class History {
   }
 
   /**
-   * Evicts finished jobs, or else results or tokens, if a memory check is due and the server is
-   * nearly full.
+   * If a memory check is due, evicts the tokens beyond the queue's share. On a nearly full server,
+   * it also evicts finished jobs, or else results or further tokens.
    *
    * @param max the maximum number of finished jobs to evict
    * @return the number of finished jobs evicted, or {@code max} if results or tokens were evicted
@@ -79,6 +87,9 @@ final class History {
     JobHistory history = queue.history();
     if (!history.isMemoryCheckDue(now)) {
       return 0;
+    }
+    if (limitTokens(call, queue)) {
+      return max;
     }
     if (history.dispensableFinished() > 0 && call.memory().room(MemoryPurpose.OPTIONAL) < 0) {
       int n = Math.min(history.dispensableFinished(), max);
@@ -114,9 +125,35 @@ final class History {
    * evicts. Call it after storing each token; it checks only once per fixed number of tokens.
    */
   static void afterToken(Call call, QueueValue queue) {
-    if (queue.history().tokens() % STEP_TOKENS == 0) {
+    int tokens = queue.history().tokens();
+    if (tokens % STEP_TOKENS == 0) {
       evictTokens(call, queue);
     }
+    if (tokens % TOKENS_PER_CHECK == 0) {
+      limitTokens(call, queue);
+    }
+  }
+
+  /**
+   * Evicts the oldest tokens beyond the queue's share, and returns whether it did. It leaves room
+   * for the tokens that arrive before the next check.
+   */
+  private static boolean limitTokens(Call call, QueueValue queue) {
+    JobHistory history = queue.history();
+    int tokens = history.tokens();
+    if (tokens <= TOKENS_PER_CHECK) {
+      return false;
+    }
+    long bytes = history.tokenBytes();
+    long share = (bytes + call.memory().room(MemoryPurpose.TOKENS)) / 4 * 3;
+    long fitting = share / Math.ceilDiv(bytes, tokens) - TOKENS_PER_CHECK;
+    if (fitting >= tokens) {
+      return false;
+    }
+    long kept = Math.max(fitting, tokens - STEP_TOKENS);
+    kept = Math.max(TOKENS_PER_CHECK, kept - kept % TOKENS_PER_CHECK);
+    QueueOperations.KEEPTOKENS.apply(call, queue, kept);
+    return true;
   }
 
   private static boolean evictTokens(Call call, QueueValue queue) {

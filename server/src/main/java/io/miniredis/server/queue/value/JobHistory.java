@@ -1,5 +1,6 @@
 package io.miniredis.server.queue.value;
 
+import io.miniredis.server.value.PinnedValue;
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.table.PackedRecord;
 import io.miniredis.server.value.table.TableSnapshotIterator;
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * oldest entries are evicted first. Evicting a result also evicts its finished job, which would
  * otherwise appear to have had no result.
  */
-public final class JobHistory {
+public final class JobHistory implements PinnedValue.History {
   private static final Slice NOTHING = new Slice();
 
   /** The number of finished jobs that are kept even when the server is nearly full. */
@@ -28,6 +29,12 @@ public final class JobHistory {
   private static final long MIN_RESULT_BYTES = 64 << 10;
 
   private static final long MAX_KEPT_RESULT_BYTES = 4 << 20;
+
+  /**
+   * A queue checks its share of the memory for tokens once per this many tokens, and always keeps
+   * that many. It is no divisor of the maximum, at which every put would check.
+   */
+  public static final int TOKENS_PER_CHECK = 30;
 
   private static final int MIN_TOKENS = 10_000;
 
@@ -120,10 +127,12 @@ public final class JobHistory {
     return size(tokens);
   }
 
-  /**
-   * The number of idempotency tokens beyond the guaranteed minimum. A nearly full server may evict
-   * these.
-   */
+  @Override
+  public long tokenBytes() {
+    return size(tokens) == 0 ? 0 : bytes(tokens);
+  }
+
+  /** The number of idempotency tokens that a nearly full server may evict for other data. */
   public int dispensableTokens() {
     return Math.max(0, size(tokens) - MIN_TOKENS);
   }
@@ -359,7 +368,7 @@ public final class JobHistory {
   }
 
   private long nextMemoryCheck() {
-    return dispensableFinished() > 0 || dispensableTokens() > 0 || hasDispensableResults(0)
+    return dispensableFinished() > 0 || tokens() > TOKENS_PER_CHECK || hasDispensableResults(0)
         ? memoryCheck
         : Long.MAX_VALUE;
   }

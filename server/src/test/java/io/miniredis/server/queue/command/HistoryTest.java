@@ -91,7 +91,8 @@ class HistoryTest extends QueueTestBase {
     pass(1000);
     assertThat(send("Q.PUT q p TOKEN 1")).isEqualTo("1");
 
-    send("CONFIG SET maxmemory 1");
+    send("SETRANGE ballast " + (8 << 20) + " x");
+    send("CONFIG SET maxmemory " + usedMemory());
     pass(1000);
     for (int step = 0; step < 10; step++) {
       pass(1);
