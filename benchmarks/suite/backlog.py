@@ -8,7 +8,8 @@ after the other. At the default size, the folder of temporary files (TMPDIR) nee
   groups       1,000 job groups, filled in turn; each must keep its order
   priorities   100 random priorities
   delays       random delays of up to a second for each 20,000 jobs; draining begins when all jobs are due.
-               A job may be out of order by as much as its put took
+               A job may be out of order by as much as its put took. If the put is confirmed after
+               the due time, the job's place is not checked; a row counts these
   ids          the IDs of the Spring Boot starter, which are UUIDv7
 
 Payloads are random bytes. One producer puts single jobs, with up to 1,000 unconfirmed, and ours have idempotency tokens.
@@ -18,6 +19,9 @@ and of the first tenth of the deliveries. A restart lasts until the queue report
 Meanwhile, other connections send a GET, a SET and an EVAL every 10 ms. A stall also counts for the commands that it has
 kept from being sent. Each command runs once before it is timed. The latencies "while putting" and "while draining" include
 any automatic rewrites and snapshots.
+
+The peak of the disk is that of its whole file system, so other programs must not write there. Warnings in the log of
+Mini-Redis are printed as they are found.
 
 Mini-Redis has its shipped defaults, so it syncs once a second; RabbitMQ syncs before it confirms. For the same guarantee,
 add --settings='--appendfsync always'. RabbitMQ has no memory limit, and needs rabbitmq-server with Erlang's epmd on the PATH.
@@ -30,6 +34,7 @@ import concurrent.futures
 import contextlib
 import itertools
 import pathlib
+import shutil
 import sys
 import tempfile
 import threading
@@ -86,6 +91,15 @@ def probe(port: int, words: tuple[str, ...], stop: threading.Event) -> list[floa
     return times
 
 
+def peak_disk_growth(stop: threading.Event) -> int:
+    """The most bytes by which the file system of temporary files has grown until `stop` is set, including unlinked files."""
+    folder = tempfile.gettempdir()
+    before = peak = shutil.disk_usage(folder).used
+    while not stop.wait(0.2):
+        peak = max(peak, shutil.disk_usage(folder).used)
+    return peak - before
+
+
 class Run:
     """One case on one system."""
 
@@ -98,6 +112,18 @@ class Run:
         print(f"{self.name}, {self.case}: {row}: {sample:,.1f}", file=sys.stderr)  # a run takes long, and may fail late
 
     def measure(self, jobs: int) -> None:
+        stop = threading.Event()
+        with concurrent.futures.ThreadPoolExecutor(1) as thread:
+            growth = thread.submit(peak_disk_growth, stop)
+            try:
+                self.run_phases(jobs)
+            finally:
+                stop.set()
+        self.before_kill()
+        self.add("peak resident, MiB", self.peak / MIB)
+        self.add("peak disk, MiB", growth.result() / MIB)
+
+    def run_phases(self, jobs: int) -> None:
         self.waiting_jobs()  # awaits the start of the load generator, which creates the queue
         self.fill(jobs)
         if self.name == RABBITMQ:
@@ -108,7 +134,14 @@ class Run:
                 self.add("rewrite, s", rewrite(self.server))
             self.restart("restart after a rewrite and `kill -9`, s", jobs)
         self.drain(jobs)
-        self.add("peak resident, MiB", max(self.peak, self.server.resident("VmHWM")) / MIB)
+
+    def before_kill(self) -> None:
+        """Keeps what ends with the process: its peak of resident memory, and its warnings."""
+        self.peak = max(self.peak, self.server.resident("VmHWM"))
+        if isinstance(self.server, Server):
+            for line in self.server.log.read_text().splitlines():
+                if " # " in line:
+                    print(f"{self.name}, {self.case}: {line}", file=sys.stderr)
 
     def fill(self, jobs: int) -> None:
         tenth = jobs // 10
@@ -120,9 +153,13 @@ class Run:
             self.add("resident with all jobs, MiB", self.server.resident() / MIB)
             self.add("puts/s", jobs / (first + middle + last))
             self.add("puts/s with the full backlog", tenth / last)
+        if isinstance(self.server, Server):
+            self.add("jobs on disk", int(self.server.info("queue_disk_jobs")))
+        if late := self.driver.round("late")[0]:
+            self.add("puts confirmed after their due time", late)
 
     def restart(self, row: str, jobs: int) -> None:
-        self.peak = max(self.peak, self.server.resident("VmHWM"))
+        self.before_kill()
         begin = time.perf_counter()
         self.server.restart()
         if self.name == RABBITMQ:  # it may accept connections while a queue recovers

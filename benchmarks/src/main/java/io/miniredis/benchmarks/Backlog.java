@@ -17,8 +17,9 @@ import java.util.zip.CRC32C;
  * random otherwise. Each round opens a new connection, so the server may restart between rounds.
  *
  * <p>Arguments: {@code PORT CASE JOBS}. A {@linkplain Rounds round} is {@code put N}, {@code drain
- * N}, {@code await-due}, {@code count}, which prints the number of waiting jobs, or {@code
- * first-tenth}, which prints the microseconds in which the drain has delivered a tenth of the jobs.
+ * N}, {@code await-due}, {@code count}, which prints the number of waiting jobs, {@code late},
+ * which prints the number of puts that were confirmed after their due time, or {@code first-tenth},
+ * which prints the microseconds in which the drain has delivered a tenth of the jobs.
  */
 public final class Backlog {
   /** The puts that may be unconfirmed at a time. */
@@ -74,10 +75,16 @@ public final class Backlog {
   private final int[] ranks;
 
   /**
-   * By delayed job: how long its put took. The job may be due that much later, if it has arrived
-   * late, or the server has paused while it converted the time to its monotonic clock.
+   * By delayed job: how long its put took. The job may be due that much later, if the server has
+   * paused while it converted the time to its monotonic clock.
    */
   private final int[] putMillis;
+
+  /**
+   * The delayed jobs that may have been due on arrival. Such a job is ready at once, ahead of
+   * earlier ones whose timers have not run yet, so it has no defined place.
+   */
+  private final BitSet late = new BitSet();
 
   private final BitSet seen = new BitSet();
   private final long[] lastPositions = new long[GROUPS];
@@ -118,6 +125,9 @@ public final class Backlog {
       case "await-due" -> awaitDue();
       case "count" -> {
         return broker.waitingJobs();
+      }
+      case "late" -> {
+        return late.cardinality();
       }
       case "first-tenth" -> {
         return firstTenthNanos / 1000;
@@ -178,7 +188,9 @@ public final class Backlog {
   /** Records that the oldest unconfirmed put was accepted. */
   void confirmed() {
     if (kind == Case.DELAYS) {
-      putMillis[confirmed++] += now();
+      int now = now();
+      late.set(confirmed, now + ROUNDING_MILLIS >= ranks[confirmed]);
+      putMillis[confirmed++] += now;
     }
   }
 
@@ -192,9 +204,10 @@ public final class Backlog {
     if (seen.get(job)) {
       throw new IllegalStateException("job " + job + " was delivered twice");
     }
-    if (!advanceTo(job)) {
+    if (!late.get(job) && !advanceTo(job)) {
+      String gap = kind == Case.DELAYS ? ", by " + (lastPositions[0] - ranks[job]) + " ms" : "";
       throw new IllegalStateException(
-          "job " + job + " is out of order after " + delivered + " jobs");
+          "job " + job + " is out of order after " + delivered + " jobs" + gap);
     }
     seen.set(job);
     if (++delivered == ranks.length / 10) {
