@@ -574,6 +574,7 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
   }
 
   /** The finished jobs, results and tokens. */
+  @Override
   public JobHistory history() {
     return history;
   }
