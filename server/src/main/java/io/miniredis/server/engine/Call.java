@@ -35,6 +35,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executor;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -49,6 +50,9 @@ import org.jspecify.annotations.Nullable;
  * any other argument throws.
  */
 public final class Call extends Arguments {
+  /** Long enough for the threads that wait for a shard to wake up. */
+  private static final long PAUSE_NANOS = 500_000;
+
   /**
    * The value that replayed commands see as the current time. It is 0, so that no key appears
    * expired.
@@ -330,6 +334,22 @@ public final class Call extends Arguments {
       throw suspend(work, parts.scheduler().background("mini-redis-" + keys.spec.fullName()), null);
     }
     return offloaded();
+  }
+
+  /**
+   * Lets other clients run between two steps of a long command; only allowed if {@link #mayWait}.
+   * The changes so far are logged. The command then passes all checks again, and runs with {@link
+   * #isResumed} true; {@link #offloaded} returns its {@code state}.
+   *
+   * @return the exception that the command must throw
+   */
+  public CommandRetryException pause(Object state) {
+    Callable<Object> sleep =
+        () -> {
+          LockSupport.parkNanos(PAUSE_NANOS);
+          return state;
+        };
+    return suspend(sleep, parts.scheduler().background("mini-redis-" + keys.spec.fullName()), null);
   }
 
   /**

@@ -57,7 +57,7 @@ final class DeadLetters {
         DeadJobIds.move(call, queue, job).apply(call, queue, job, leaseEnded);
         ResultWaiters.wake(call, job);
         other.changed(1, QueueEvents.PUT);
-        MovingJobs.settle(other, target);
+        MovingJobs.settle(other, target, queue);
         return;
       }
     }
@@ -230,7 +230,7 @@ final class DeadLetters {
       Flows.reportOnly(other, target);
     }
     other.changed(1, QueueEvents.PUT);
-    MovingJobs.settle(other, target);
+    MovingJobs.settle(other, target, letters);
     ResultWaiters.wake(call, letter);
     return true;
   }

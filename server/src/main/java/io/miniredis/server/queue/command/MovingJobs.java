@@ -26,10 +26,19 @@ record MovingJobs(Command command) implements Command {
 
   /** Moves jobs of the queue in argument 1. The caller must use none of its waiting jobs later. */
   static void settle(Call call, QueueValue queue) {
+    settle(call, queue, queue);
+  }
+
+  /**
+   * As {@link #settle(Call, QueueValue)}, for a queue that has got jobs from another. If those were
+   * accepted on disk, they may return there even at its limit.
+   */
+  static void settle(Call call, QueueValue queue, QueueValue source) {
     BacklogLimiter backlog = call.memory().backlog();
     if (queue.mayMoveJobs() || backlog.movesEverything()) {
       backlog.cache().requireIntact();
-      queue.moveJobs(backlog.overflow(call.isReplayed() || queue.cacheArea() != null));
+      boolean isOnDisk = queue.cacheArea() != null || source.cacheArea() != null;
+      queue.moveJobs(backlog.overflow(call.isReplayed() || isOnDisk));
       call.resized(1);
     }
   }

@@ -495,7 +495,7 @@ final class QGather implements Command {
     for (QueueJob letter : letters.flows().letters(children.token())) {
       JobOrigin origin = letter.origin();
       if (origin != null
-          && QRetry.isIdle(letter)
+          && Retries.isIdle(letter)
           && call.arg(1).contentEquals(origin.key())
           && queue.find(origin.idOf(letter)) == null
           && DeadLetters.sendBack(

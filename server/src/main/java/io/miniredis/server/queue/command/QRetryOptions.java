@@ -4,6 +4,8 @@ import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.FeatureVersion;
 import io.miniredis.server.engine.spec.OptionReader;
+import io.miniredis.server.queue.value.JobOrigin;
+import io.miniredis.server.queue.value.QueueJob;
 import io.miniredis.server.value.bytes.Slice;
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +41,16 @@ final class QRetryOptions {
       }
       call.requireFeatures(FeatureVersion.JOB_GROUP_LIMITS, group == null ? "ORIGIN" : "GROUP");
     }
+  }
+
+  /** Whether a job is of the GROUP and from the ORIGIN, as far as those are given. */
+  boolean covers(QueueJob job) {
+    JobOrigin its = job.origin();
+    if (origin != null && (its == null || !its.queue().equals(origin))) {
+      return false;
+    }
+    Slice name = group == null ? null : job.group(new Slice());
+    return group == null || (name != null && name.compare(group) == 0);
   }
 
   private void read(Call call, OptionReader options) {

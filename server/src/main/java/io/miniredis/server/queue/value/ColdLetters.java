@@ -52,6 +52,21 @@ final class ColdLetters {
     }
   }
 
+  /**
+   * A copy of the first letter on disk after a time of death and a serial number, or null.
+   *
+   * @param origin null for all
+   * @param limit a letter that it must precede, if any
+   */
+  @Nullable DeadLetter between(
+      @Nullable String origin, long diedAt, long serial, @Nullable DeadLetter limit) {
+    ColdOrder order = origin == null ? all : byOrigin.get(origin);
+    IndexKey key = order == null ? null : order.after(diedAt, serial);
+    return key == null || (limit != null && key.compareTo(limit.diedAt(), limit.serial()) > 0)
+        ? null
+        : new DeadLetter(cold.peek(key), key.major(), key.minor());
+  }
+
   /** Brings back the oldest letter that had this id in its queue, and has another here. */
   void thawRenamed(String origin, String id) {
     IndexKey oldest = null;

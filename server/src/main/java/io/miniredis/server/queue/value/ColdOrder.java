@@ -61,6 +61,27 @@ final class ColdOrder {
     return forwards ? index.get().higher(key) : index.get().lower(key);
   }
 
+  /** The first entry with this major number or one beyond it, in a direction. */
+  @Nullable IndexKey from(long major, boolean forwards) {
+    return size == 0
+        ? null
+        : forwards
+            ? next(IndexKey.before(list, major, Long.MIN_VALUE), true)
+            : next(IndexKey.after(list, major, Long.MAX_VALUE), false);
+  }
+
+  /** The first entry with higher numbers than these. */
+  @Nullable IndexKey after(long major, long minor) {
+    return size == 0 ? null : next(IndexKey.after(list, major, minor), true);
+  }
+
+  /** The first entry after one that may be gone, or may be of an earlier order of the same jobs. */
+  @Nullable IndexKey after(IndexKey key) {
+    return size == 0
+        ? null
+        : next(new IndexKey(list, key.major(), key.minor(), key.location()), true);
+  }
+
   /** The first entry with these numbers. One beyond either end costs no search. */
   @Nullable IndexKey find(long major, long minor) {
     IndexKey low = first();

@@ -62,6 +62,11 @@ final class DelayedJobs {
     return inMemory.size() * ENTRY_BYTES;
   }
 
+  /** The number of the job that was delayed last. */
+  long lastArrival() {
+    return latest;
+  }
+
   void addLatest(QueueJob job) {
     add(job, ++latest);
   }

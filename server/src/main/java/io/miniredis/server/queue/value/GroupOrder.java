@@ -15,7 +15,7 @@ public final class GroupOrder {
       Comparator.comparing(QueueJob::waitsForGroup);
 
   /** Letters of one millisecond have arrived in the order of their deaths. */
-  private static final Comparator<QueueJob> BY_DEATH =
+  public static final Comparator<QueueJob> BY_DEATH =
       Comparator.comparingLong(GroupOrder::diedAt)
           .thenComparing(OFFERED_FIRST)
           .thenComparing(BY_RANK)
@@ -59,23 +59,6 @@ public final class GroupOrder {
     return OFFERED_FIRST
         .thenComparingLong(QueueJob::priority)
         .thenComparing(options.order() == QueueOrder.LIFO ? BY_RANK.reversed() : BY_RANK);
-  }
-
-  /**
-   * The dead jobs and the dead letters of other queues, in the order of their deaths. Those on disk
-   * are copies.
-   */
-  public static List<QueueJob> byDeath(QueueValue queue, JobGroup group) {
-    List<QueueJob> jobs = new ArrayList<>();
-    for (JobState state : JobState.values()) {
-      forEach(queue, group, state, 0, Long.MAX_VALUE, job -> {
-        if (state == JobState.DEAD || job.origin() != null) {
-          jobs.add(job);
-        }
-      });
-    }
-    jobs.sort(BY_DEATH);
-    return jobs;
   }
 
   /** Whether a retry puts the job at the front of its group, which it holds. */

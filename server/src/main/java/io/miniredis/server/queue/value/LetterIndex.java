@@ -162,6 +162,28 @@ final class LetterIndex {
     return last != null ? set.higher(last) : set.isEmpty() ? null : set.first();
   }
 
+  /** The serial number of the letter that was added last. */
+  long lastSerial() {
+    return serial;
+  }
+
+  /**
+   * The first letter after a time of death and a serial number, or null. One on disk is a copy.
+   *
+   * @param origin null for all
+   */
+  @Nullable DeadLetter after(@Nullable String origin, long diedAt, long itsSerial) {
+    Letters letters = origin == null ? all : byOrigin.get(origin);
+    DeadLetter letter =
+        letters == null || letters.inMemory.isEmpty()
+            ? null
+            : letters.inMemory.higher(
+                new DeadLetter(letters.inMemory.first().job(), diedAt, itsSerial));
+    DeadLetter copy =
+        jobs.cold == null ? null : jobs.cold.letters.between(origin, diedAt, itsSerial, letter);
+    return copy == null ? letter : copy;
+  }
+
   Set<String> origins() {
     return byOrigin.keySet();
   }

@@ -143,6 +143,17 @@ public class QueueJob extends QueueNode {
     return state == JobState.LEASED || delivery != 0;
   }
 
+  /** The bytes of the job's id, payload, errors and headers. They are the same on disk. */
+  public final long contentBytes() {
+    long bytes = (long) id(new Slice()).length() + payload(new Slice()).length();
+    JobDetails d = details;
+    return d == null ? bytes : bytes + length(d.error) + length(d.attempts) + length(d.headers);
+  }
+
+  private static int length(byte @Nullable [] bytes) {
+    return bytes == null ? 0 : bytes.length;
+  }
+
   /** Whether the job {@linkplain #isHeld is held} by the delivery with this number. */
   public final boolean isHeldBy(long number) {
     return isHeld() && delivery == number;

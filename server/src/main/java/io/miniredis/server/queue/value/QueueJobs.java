@@ -294,6 +294,11 @@ final class QueueJobs {
     }
   }
 
+  /** The sentinel of the list of the dead jobs in memory. */
+  QueueNode deadList() {
+    return dead;
+  }
+
   ColdList newColdList(ColdJobs part) {
     return new ColdList(part, dead);
   }

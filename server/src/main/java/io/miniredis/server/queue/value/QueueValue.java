@@ -638,6 +638,12 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
     return letters == null ? 0 : letters.total();
   }
 
+  /** The keys of the queues that its dead letters come from, one character per byte. */
+  public Collection<String> letterOrigins() {
+    LetterIndex letters = jobs.letters();
+    return letters == null ? List.of() : letters.origins();
+  }
+
   /** Finds a dead letter by its original queue and its id there; null if there is none. */
   public @Nullable QueueJob letter(Slice origin, Slice id) {
     LetterIndex letters = jobs.letters();
