@@ -56,8 +56,12 @@ public final class LaunchedServer implements AutoCloseable {
     this.javaOptions = javaOptions;
   }
 
-  /** Starts a process with an append-only file. It loads the snapshot if there is none yet. */
-  LaunchedServer start() {
+  /**
+   * Starts a process with an append-only file. It loads the snapshot if there is none yet.
+   *
+   * @param settings further arguments, which override the usual ones
+   */
+  LaunchedServer start(Object... settings) {
     Launcher launcher =
         byScript
             ? Launcher.of(home.resolve("bin/mini-redis"))
@@ -68,6 +72,7 @@ public final class LaunchedServer implements AutoCloseable {
             .arguments("--bind", "127.0.0.1", "--port", port)
             .arguments("--dir", directory, "--save", "", "--appendonly", "yes")
             .arguments("--enable-debug-command", "yes", "--auto-aof-rewrite-percentage", 0)
+            .arguments(settings)
             .environment(
                 Map.of("JAVA_HOME", Launcher.JDK.toString(), "MINI_REDIS_JAVA_OPTS", javaOptions))
             .start();
