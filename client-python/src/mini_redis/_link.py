@@ -20,7 +20,7 @@ import redis.asyncio
 
 from ._connection import without_default_pool
 from ._errors import QueueConnectionError
-from ._protocol import POLL, REPLY_TIMEOUT, Command, Retries, millis, with_wait
+from ._protocol import PATIENCE, POLL, REPLY_TIMEOUT, Command, Retries, millis, with_wait
 from ._threads import Threads
 from ._url import connection_pool
 
@@ -52,6 +52,8 @@ class Request:
         self.retries = Retries(command, patience)
         self.blocking = blocking
         self.is_fetch = command[0] == "Q.GET"
+        #: The server works through a large backlog in steps, and replies at the end.
+        self.is_slow = command[0] == "Q.RETRY" and "ALL" in command[2:3]
         self.abandoned = False
         self.interrupted = False
         self.awaits_reply = False
@@ -83,6 +85,7 @@ class Link:
             self._connection_class = without_default_pool(pool.connection_class)
         # Before Python 3.12, the timeouts of redis-py can swallow a cancellation.
         self._timeout = self._settings.get("socket_timeout") or REPLY_TIMEOUT
+        self._slow_timeout = self._settings.get("socket_timeout") or PATIENCE
         self._settings["socket_timeout"] = None
         self._idle: list[Any] = []
         self._slots = asyncio.Semaphore(_MAX_CONCURRENT)
@@ -231,7 +234,8 @@ class Link:
             limit.reschedule(self.loop.time())
 
         wait = 3 * POLL if request.blocking else 0
-        timers = [self.loop.call_later(self._timeout + wait, time_out)]
+        timeout = self._slow_timeout if request.is_slow else self._timeout
+        timers = [self.loop.call_later(timeout + wait, time_out)]
         if wait:  # the command's own timeout never comes while a test has frozen the server's clock
             timers.append(self.loop.call_later(wait, request.interrupt))
         try:

@@ -300,6 +300,9 @@ class Queue(Generic[T]):
         With `group`, only those of that job group, in the order of their deaths. With `origin`,
         only the dead letters of that queue. With `from_step`, only those that have died in that
         step, which then runs again.
+
+        It waits a minute for the reply, or the `socket_timeout` of the URL. If a large backlog
+        takes longer, it raises QueueConnectionError, and the server continues.
         """
         only = (*optional("GROUP", group), *optional("ORIGIN", origin))
         command = ("Q.RETRY", self.name, "ALL", *only, *optional("FROM", from_step))

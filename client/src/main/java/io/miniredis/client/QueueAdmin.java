@@ -100,6 +100,9 @@ public interface QueueAdmin<T> {
   /**
    * Makes all dead jobs ready again, except those that need {@link #retryFrom}; returns their
    * number.
+   *
+   * <p>The server retries a large backlog in steps, while the client's other calls go on. If that
+   * outlasts the timeout of the URI, the call throws, and the server continues.
    */
   long retryAll();
 

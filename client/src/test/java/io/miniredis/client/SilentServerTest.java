@@ -73,6 +73,19 @@ class SilentServerTest {
   }
 
   @Test
+  void aLongRetryOfAllJobsHoldsUpNoOtherCallAndKeepsItsConnection() throws Exception {
+    queue.put("a");
+    server.faults().on("Q.RETRY").once().delay(Duration.ofMillis(3500));
+    CompletableFuture<Long> retried = CompletableFuture.supplyAsync(queue.admin()::retryAll);
+    Await.until("it is sent", () -> !server.journal().entries("Q.RETRY").isEmpty());
+
+    queue.put("b");
+
+    assertThat(retried).isNotDone();
+    assertThat(retried.get()).isZero();
+  }
+
+  @Test
   void aWaitOnOneSilentConnectionMovesToAnother() throws Exception {
     Fault swallowed = server.faults().on("Q.GET").once().dropCommand();
     queue.put("a");

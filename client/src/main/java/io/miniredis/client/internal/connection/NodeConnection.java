@@ -44,6 +44,7 @@ final class NodeConnection implements Request.Sender {
   private final Node node;
   private final Consumer<List<Request<?>>> route;
   private final Consumer<Node> onSilence;
+  private final boolean isForSlowCommands;
   private final long replyTimeoutNanos;
   private final AtomicInteger inFlight = new AtomicInteger();
   private final AtomicLong uploadBytes = new AtomicLong();
@@ -70,18 +71,21 @@ final class NodeConnection implements Request.Sender {
    *
    * @param route resends requests to whichever node serves their keys now
    * @param onSilence called after an unresponsive connection was closed
+   * @param isForSlowCommands whether only the timeout of the URI ends a silence
    */
   NodeConnection(
       Connector connector,
       Topology topology,
       Node node,
       Consumer<List<Request<?>>> route,
-      Consumer<Node> onSilence) {
+      Consumer<Node> onSilence,
+      boolean isForSlowCommands) {
     this.connector = connector;
     this.topology = topology;
     this.node = node;
     this.route = route;
     this.onSilence = onSilence;
+    this.isForSlowCommands = isForSlowCommands;
     this.replyTimeoutNanos = connector.replyTimeoutNanos();
   }
 
@@ -429,7 +433,7 @@ final class NodeConnection implements Request.Sender {
         (TICKS_UNTIL_SPARE << Math.min(takeovers, MAX_DOUBLINGS))
             + Ticks.forUpload(uploadBytes.get());
     StatefulRedisConnection<byte[], byte[]> next =
-        silentTicks < maxSilentTicks ? null : pollSpare();
+        isForSlowCommands || silentTicks < maxSilentTicks ? null : pollSpare();
     if (next == null && silentTicks * Ticks.NANOS < replyTimeoutNanos) {
       return null;
     }

@@ -64,6 +64,9 @@ public final class Request<R> {
   /** Whether the command is valid only on the connection that it was first sent on. */
   boolean singleAttempt;
 
+  /** Whether a healthy server may work on the command for many seconds before it replies. */
+  boolean isSlow;
+
   private Predicate<String> isFinal = error -> false;
   @Nullable Runnable onRetry;
 
@@ -109,6 +112,12 @@ public final class Request<R> {
 
   public Request<R> retryUntilAnswered() {
     retryUntilAnswered = true;
+    return this;
+  }
+
+  /** Declares that the reply may take many seconds, which must hold up no other command. */
+  public Request<R> slow() {
+    isSlow = true;
     return this;
   }
 

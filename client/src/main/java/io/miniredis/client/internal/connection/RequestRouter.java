@@ -32,6 +32,9 @@ public final class RequestRouter {
    */
   private final Map<Node, NodeConnection> askingByNode = new ConcurrentHashMap<>();
 
+  /** Separate connections for {@linkplain Request#slow slow} commands, whose silence is normal. */
+  private final Map<Node, NodeConnection> slowByNode = new ConcurrentHashMap<>();
+
   private volatile boolean closed;
 
   /**
@@ -113,15 +116,19 @@ public final class RequestRouter {
   }
 
   private NodeConnection connectionOf(Request<?> request) {
-    return connectionOf(request.asking ? askingByNode : byNode, topology.nodeOf(request));
+    Map<Node, NodeConnection> kind =
+        request.asking ? askingByNode : request.isSlow ? slowByNode : byNode;
+    return connectionOf(kind, topology.nodeOf(request));
   }
 
   private NodeConnection connectionOf(Map<Node, NodeConnection> kind, Node node) {
     NodeConnection connection = kind.get(node);
     if (connection == null) {
+      boolean isSlow = kind == slowByNode;
       connection =
           kind.computeIfAbsent(
-              node, to -> new NodeConnection(connector, topology, to, this::route, onSilence));
+              node,
+              to -> new NodeConnection(connector, topology, to, this::route, onSilence, isSlow));
       if (closed) {
         connection.close();
       }
@@ -134,6 +141,7 @@ public final class RequestRouter {
       connector.delayedExecutor().after(Ticks.NANOS, this::tick);
       byNode.values().forEach(NodeConnection::tick);
       askingByNode.values().forEach(NodeConnection::tick);
+      slowByNode.values().forEach(NodeConnection::tick);
     }
   }
 
@@ -141,5 +149,6 @@ public final class RequestRouter {
     closed = true;
     byNode.values().forEach(NodeConnection::close);
     askingByNode.values().forEach(NodeConnection::close);
+    slowByNode.values().forEach(NodeConnection::close);
   }
 }

@@ -67,6 +67,11 @@ final class DefaultQueueAdmin<T> implements QueueAdmin<T> {
     return call(QueueCommands.once(command, arguments));
   }
 
+  /** Sends Q.RETRY ALL, which works through a large backlog in steps, and replies at its end. */
+  private long retryMany(CommandArgs<byte[], byte[]> arguments) {
+    return call(QueueCommands.once(CommandName.RETRY, arguments).slow());
+  }
+
   private <R> R query(
       CommandName command,
       CommandArgs<byte[], byte[]> arguments,
@@ -176,14 +181,14 @@ final class DefaultQueueAdmin<T> implements QueueAdmin<T> {
 
   @Override
   public long retryAll() {
-    return callOnce(CommandName.RETRY, arguments().add("ALL"));
+    return retryMany(arguments().add("ALL"));
   }
 
   @Override
   public long retryAllFrom(String step) {
     CommandArgs<byte[], byte[]> arguments =
         arguments().add("ALL").add("FROM").add(Utf8.bytes(step));
-    return callOnce(CommandName.RETRY, arguments);
+    return retryMany(arguments);
   }
 
   @Override
@@ -246,17 +251,17 @@ final class DefaultQueueAdmin<T> implements QueueAdmin<T> {
 
   @Override
   public long retryGroup(String name) {
-    return callOnce(CommandName.RETRY, allOfGroup(name));
+    return retryMany(allOfGroup(name));
   }
 
   @Override
   public long retryGroup(String name, String origin) {
-    return callOnce(CommandName.RETRY, allOfGroup(name).add("ORIGIN").add(Utf8.bytes(origin)));
+    return retryMany(allOfGroup(name).add("ORIGIN").add(Utf8.bytes(origin)));
   }
 
   @Override
   public long wakeGroup(String name) {
-    return callOnce(CommandName.RETRY, allOfGroup(name).add("WAKE"));
+    return retryMany(allOfGroup(name).add("WAKE"));
   }
 
   private CommandArgs<byte[], byte[]> allOfGroup(String name) {
