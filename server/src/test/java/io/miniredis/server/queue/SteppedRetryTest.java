@@ -113,8 +113,8 @@ class SteppedRetryTest {
 
   @ParameterizedTest
   @CsvSource({
-    "q, ORDER FIFO,   '',",
-    "d, DEADLETTER d, '',",
+    "q, ORDER FIFO,   ''",
+    "d, DEADLETTER d, ''",
     "d, DEADLETTER d, ' ORIGIN q'",
     "d, DEADLETTER d, ' GROUP g'",
     "q, ORDER FIFO,   ' GROUP g'"

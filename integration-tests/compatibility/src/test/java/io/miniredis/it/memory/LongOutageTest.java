@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * A million jobs of 1 KB fail for a simulated day, die, and return by Q.RETRY ALL, in the heap of a
- * container with 256 MiB. {@code -Dsample=N} takes an Nth of the jobs.
+ * container with 256 MiB. The short form has just enough jobs to need the disk and several steps.
  */
 @Tag("slow")
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
@@ -31,7 +31,7 @@ class LongOutageTest {
       "-Xmx120m -Dmini-redis.fitting-heap-mib=120 -XX:MaxDirectMemorySize=16m"
           + " -XX:CICompilerCount=2 -XX:ReservedCodeCacheSize=32m -XX:-UseTransparentHugePages";
 
-  private static final int JOBS = Sample.count(1_000_000);
+  private static final int JOBS = Math.max(25_000, Sample.count(Sample.count(1_000_000)));
   private static final int BATCH = 250;
   private static final long BACKOFF_MILLIS = Duration.ofHours(12).toMillis();
   private static final Duration PATIENCE = Duration.ofMinutes(10);
