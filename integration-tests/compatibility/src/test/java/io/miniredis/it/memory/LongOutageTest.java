@@ -53,7 +53,9 @@ class LongOutageTest {
                 .start("--enable-test-commands", "yes", "--auto-aof-rewrite-percentage", 100);
         TestClient client = server.client().timeout(PATIENCE);
         TestClient other = server.client().timeout(PATIENCE)) {
-      String create = "Q.CREATE q MAXDELIVERIES 3 BACKOFF %d MAX %<d".formatted(BACKOFF_MILLIS);
+      // With jitter, the test clock would stop at a million different times.
+      String create =
+          "Q.CREATE q MAXDELIVERIES 3 JITTER 0 BACKOFF %d MAX %<d".formatted(BACKOFF_MILLIS);
       assertThat(client.pipeline(key.equals("q") ? create : create + " DEADLETTER " + key))
           .containsExactly("+OK");
       put(client);

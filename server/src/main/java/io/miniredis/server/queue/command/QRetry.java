@@ -3,30 +3,12 @@ package io.miniredis.server.queue.command;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.Command;
 import io.miniredis.server.engine.Right;
-import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.CommandSpec;
-import io.miniredis.server.queue.value.ChildOutcome;
-import io.miniredis.server.queue.value.CommandOperations;
-import io.miniredis.server.queue.value.GroupOrder;
-import io.miniredis.server.queue.value.JobChildren;
-import io.miniredis.server.queue.value.JobGroup;
-import io.miniredis.server.queue.value.JobOrigin;
-import io.miniredis.server.queue.value.JobParent;
-import io.miniredis.server.queue.value.JobState;
-import io.miniredis.server.queue.value.JobStep;
-import io.miniredis.server.queue.value.QueueEvents;
 import io.miniredis.server.queue.value.QueueJob;
-import io.miniredis.server.queue.value.QueueOperations;
 import io.miniredis.server.queue.value.QueueValue;
 import io.miniredis.server.value.bytes.Slice;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.Deque;
 import java.util.List;
-import java.util.Objects;
-import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Makes a dead job ready again, with its deliveries counted anew, or a delayed or sleeping one
@@ -48,8 +30,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Checked in this order: the options, for PAYLOAD the right to put jobs (NOPERM), that the queue
  * exists (NOQUEUE) and is one, that it was not shut down with IMMEDIATE (QUEUESHUTDOWN), since no
- * client could take the jobs, that a transaction or script needs no steps, that the user may put jobs into the queues of all these letters
- * (NOPERM), that there is room for the payload (OOM).
+ * client could take the jobs, that a transaction or script needs no steps, that the user may put
+ * jobs into the queues of all these letters (NOPERM), that there is room for the payload (OOM).
  */
 final class QRetry implements Command {
   static final CommandSpec Q_RETRY =

@@ -1,15 +1,11 @@
 package io.miniredis.server.queue.command;
 
 import io.miniredis.server.engine.Call;
-import io.miniredis.server.engine.Command;
 import io.miniredis.server.engine.Right;
 import io.miniredis.server.engine.spec.CommandError;
-import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.queue.value.ChildOutcome;
 import io.miniredis.server.queue.value.CommandOperations;
-import io.miniredis.server.queue.value.GroupOrder;
 import io.miniredis.server.queue.value.JobChildren;
-import io.miniredis.server.queue.value.JobGroup;
 import io.miniredis.server.queue.value.JobOrigin;
 import io.miniredis.server.queue.value.JobParent;
 import io.miniredis.server.queue.value.JobState;
@@ -19,13 +15,8 @@ import io.miniredis.server.queue.value.QueueJob;
 import io.miniredis.server.queue.value.QueueOperations;
 import io.miniredis.server.queue.value.QueueValue;
 import io.miniredis.server.value.bytes.Slice;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The checks and the changes of Q.RETRY for a list of jobs, of which those on disk are copies. */

@@ -72,8 +72,8 @@ public final class BackoffWalk extends JobWalk {
     if (group == null) {
       return false;
     }
-    group.forEach(job ->
-        addIf(DelayedJobs.has(job) && qualifies(job, DelayedJobs.arrivalOf(job)), job));
+    group.forEach(
+        job -> addIf(DelayedJobs.has(job) && qualifies(job, DelayedJobs.arrivalOf(job)), job));
     boolean repeats = hasFound || !inMemory.isEmpty();
     hasFound = false;
     passed = IndexKey.startOf(0);

@@ -144,6 +144,7 @@ final class LetterIndex {
       public Iterator<DeadLetter> iterator() {
         return Stream.iterate(
                 next(letters, origin, null), Objects::nonNull, last -> next(letters, origin, last))
+            .map(Objects::requireNonNull)
             .iterator();
       }
     };
