@@ -17,6 +17,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -75,13 +76,16 @@ class SilentServerTest {
   @Test
   void aLongRetryOfAllJobsHoldsUpNoOtherCallAndKeepsItsConnection() throws Exception {
     queue.put("a");
-    server.faults().on("Q.RETRY").once().delay(Duration.ofMillis(3500));
+    Fault delayed = server.faults().on("Q.RETRY").once().delay(LONG);
     CompletableFuture<Long> retried = CompletableFuture.supplyAsync(queue.admin()::retryAll);
-    Await.until("it is sent", () -> !server.journal().entries("Q.RETRY").isEmpty());
+    Await.until("it is sent", () -> delayed.hits() == 1);
 
     queue.put("b");
 
-    assertThat(retried).isNotDone();
+    assertThat(retried)
+        .failsWithin(Duration.ofMillis(3500))
+        .withThrowableOfType(TimeoutException.class);
+    server.clock.advance(LONG);
     assertThat(retried.get()).isZero();
   }
 
