@@ -127,7 +127,14 @@ final class DeadLetters {
    */
   static @Nullable QueueJob find(Call call, QueueValue queue, Slice id) {
     QueueValue letters = existingTarget(call, queue);
-    return letters == null ? null : letters.letter(call.arg(1), id);
+    if (letters == null) {
+      return null;
+    }
+    QueueJob letter = letters.letter(call.arg(1), id);
+    if (letters.mayMoveJobs()) {
+      call.linked(queue.deadLetterKey()).resized(1); // the letter may have come from the disk
+    }
+    return letter;
   }
 
   /** Whether the heap has room to copy a payload into another job, and into the change log. */
