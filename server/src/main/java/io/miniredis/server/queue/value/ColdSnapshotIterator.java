@@ -4,7 +4,6 @@ import io.miniredis.server.value.cache.CacheArea;
 import io.miniredis.server.value.cache.CachedRecord;
 import io.miniredis.server.value.cache.DiskCache;
 import io.miniredis.server.value.cache.RecordSnapshot;
-import io.miniredis.server.value.cache.SpooledOutput;
 import io.miniredis.server.value.table.CopyOnWriteMark;
 import io.miniredis.server.value.table.SnapshotIterator;
 import org.jspecify.annotations.Nullable;

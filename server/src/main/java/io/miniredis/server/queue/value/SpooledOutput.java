@@ -1,7 +1,12 @@
-package io.miniredis.server.value.cache;
+package io.miniredis.server.queue.value;
 
 import io.miniredis.server.value.bytes.ByteSource;
 import io.miniredis.server.value.bytes.Slice;
+import io.miniredis.server.value.cache.CacheArea;
+import io.miniredis.server.value.cache.CachedRecord;
+import io.miniredis.server.value.cache.DiskCache;
+import io.miniredis.server.value.cache.RecordFiles;
+import io.miniredis.server.value.cache.RecordSnapshot;
 import io.miniredis.server.value.module.ModuleOutput;
 import io.miniredis.server.value.table.CopyOnWriteMark;
 import java.nio.ByteBuffer;
@@ -14,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * So all values can be read at once, while the file takes one after the other. What the cache
  * cannot take stays in the snapshot's memory.
  */
-public final class SpooledOutput implements ModuleOutput {
+final class SpooledOutput implements ModuleOutput {
   private static final int CHUNK_BYTES = 32 << 10;
   private static final byte[] NO_BODY = {};
   private static final byte NUMBER = 0;
@@ -29,12 +34,12 @@ public final class SpooledOutput implements ModuleOutput {
   private @Nullable RecordSnapshot written;
   private boolean isClosed;
 
-  public SpooledOutput(ModuleOutput out, DiskCache cache) {
+  SpooledOutput(ModuleOutput out, DiskCache cache) {
     this.out = out;
     area = cache.open();
   }
 
-  public synchronized void countCopies(CopyOnWriteMark with) {
+  synchronized void countCopies(CopyOnWriteMark with) {
     mark = with;
   }
 
@@ -99,7 +104,7 @@ public final class SpooledOutput implements ModuleOutput {
   }
 
   /** Ends the writing. */
-  public void seal() {
+  void seal() {
     flush();
     chunk = ByteBuffer.allocate(0);
     synchronized (this) {
@@ -109,7 +114,7 @@ public final class SpooledOutput implements ModuleOutput {
   }
 
   /** Passes the next fields to the output. Returns false if there are none left. */
-  public boolean replayNext() {
+  boolean replayNext() {
     ByteBuffer in = next();
     Slice text = new Slice();
     while (in != null && in.hasRemaining()) {
@@ -119,7 +124,7 @@ public final class SpooledOutput implements ModuleOutput {
         continue;
       }
       int length = in.getInt();
-      text.wrap(in.array(), in.position(), length);
+      text.wrap(in.array(), in.arrayOffset() + in.position(), length);
       in.position(in.position() + length);
       if (kind == STRING) {
         out.writeString(text);
@@ -139,7 +144,7 @@ public final class SpooledOutput implements ModuleOutput {
   }
 
   /** Drops everything. Any thread may call this. */
-  public synchronized void close() {
+  synchronized void close() {
     isClosed = true;
     unwritten.clear();
     area.close();
