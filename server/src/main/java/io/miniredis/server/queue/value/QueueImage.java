@@ -4,7 +4,6 @@ import io.miniredis.server.value.TimeShift;
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.cache.CacheArea;
 import io.miniredis.server.value.cache.Overflow;
-import io.miniredis.server.value.cache.SpooledOutput;
 import io.miniredis.server.value.module.Hasher;
 import io.miniredis.server.value.module.ModuleOutput;
 import io.miniredis.server.value.table.SnapshotIterator;
@@ -65,7 +64,7 @@ public record QueueImage(QueueValue queue) {
   public void show(QueueVisitor image) {
     QueueJobs jobs = queue.jobs;
     showHead(image, 0);
-    Consumer<QueueJob> visitor = job -> show(job, image);
+    Consumer<QueueJob> visitor = job -> show(jobs, job, image);
     jobs.ready.forEachListed(visitor);
     jobs.forEach(JobState.DELAYED, 0, Long.MAX_VALUE, visitor);
     jobs.forEach(JobState.LEASED, 0, Long.MAX_VALUE, visitor);
@@ -91,8 +90,10 @@ public record QueueImage(QueueValue queue) {
    */
   public SnapshotIterator walk(QueueVisitor image) {
     showHead(image, QueueVisitor.UNORDERED);
+    QueueJobs jobs = queue.jobs; // a change of the order replaces them
+
     List<TableSnapshotIterator> tables =
-        new ArrayList<>(queue.jobs.byId.walk(job -> show(job, image)));
+        new ArrayList<>(jobs.byId.walk(job -> show(jobs, job, image)));
     JobGroups groups = queue.jobs.groupsIfAny();
     if (groups != null) {
       tables.add(groups.walk(image));
@@ -138,11 +139,11 @@ public record QueueImage(QueueValue queue) {
     }
   }
 
-  private void show(QueueJob job, QueueVisitor image) {
-    showAlone(job, queue.jobs.guarded.contains(job), image);
+  private static void show(QueueJobs jobs, QueueJob job, QueueVisitor image) {
+    showAlone(job, jobs.guarded.contains(job), image);
     QueueJob next = job.successor();
     if (next != null) {
-      show(next, image);
+      show(jobs, next, image);
     }
   }
 
