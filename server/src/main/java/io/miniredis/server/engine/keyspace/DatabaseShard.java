@@ -496,6 +496,7 @@ public final class DatabaseShard {
   }
 
   private void updateIndexes(KeyEntry entry, long hash) {
+    long due = entry.value.nextDue(); // first: a queue may have to read a job from disk for it
     long now = entry.heapBytes();
     countChangeOf(entry.accounted);
     bytes += now - entry.accounted;
@@ -504,7 +505,7 @@ public final class DatabaseShard {
     entry.accounted = now;
     link(entry, entry.value.linkedHash());
     labels.update(entry);
-    if (dues.schedule(entry, hash, entry.value.nextDue())) {
+    if (dues.schedule(entry, hash, due)) {
       shard.alarm.schedule(dues.firstTime());
     }
     elementExpiries.schedule(entry, hash, entry.value.nextExpiry());
@@ -731,15 +732,21 @@ public final class DatabaseShard {
   void changePinned(Consumer<PinnedValue> change) {
     for (KeyEntry entry : pinnedKeys.all()) {
       change.accept((PinnedValue) entry.value);
-      if (entry.heapBytes() != entry.accounted) {
-        account(entry, Hashing.hash(Slice.of(entry.key())));
-      }
+      accountIfResized(entry);
+    }
+  }
+
+  /** Even a read changes the size of a value that has elements on disk. */
+  private void accountIfResized(KeyEntry entry) {
+    if (entry.heapBytes() != entry.accounted) {
+      account(entry, Hashing.hash(Slice.of(entry.key())));
     }
   }
 
   void readPinnedMetrics(long now, List<PinnedValue.Metrics> into) {
     for (KeyEntry entry : pinnedKeys.all()) {
       into.add(((PinnedValue) entry.value).metrics(database, entry.key(), now));
+      accountIfResized(entry);
     }
   }
 

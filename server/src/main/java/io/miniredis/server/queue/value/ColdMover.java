@@ -127,7 +127,10 @@ final class ColdMover {
 
   private static long compact(ColdJobs cold, long maxBytes) {
     CacheArea area = cold.areaIfAny();
-    return area == null ? 0 : area.records().compact(maxBytes, cold::relocate);
+    // An idle index also returns the pages beyond its share here.
+    return area == null || !area.index().hasRoom()
+        ? 0
+        : area.records().compact(maxBytes, cold::relocate);
   }
 
   /** Freezes the next jobs of a scan, and returns their heap size. */

@@ -154,7 +154,7 @@ record ColdRecord(QueueJob job, long arrival, long serial) {
 
   private static Slice text(ByteBuffer in) {
     int length = in.getInt();
-    Slice text = new Slice().wrap(in.array(), in.position(), length);
+    Slice text = new Slice().wrap(in.array(), in.arrayOffset() + in.position(), length);
     in.position(in.position() + length);
     return text;
   }

@@ -140,7 +140,9 @@ final class JobLifecycle {
       member.group.link(member);
       jobs.groups().account(member.group);
     }
-    attributes.updateExpiry(job);
+    if (job.details != null && job.details.expiry != null && job.isWaiting()) {
+      jobs.thawed(job.details.expiry);
+    }
     LetterIndex letters = job.origin() == null ? null : jobs.letters();
     if (letters != null) {
       letters.link(job, record.serial());

@@ -377,6 +377,12 @@ final class QueueJobs {
     w.add(node, now);
   }
 
+  /** Starts the timer of a job's TTL again, after the job has been on disk. */
+  void thawed(JobExpiry expiry) {
+    wheel = wheel == null ? new TimerWheel(0) : wheel;
+    wheel.addLate(expiry);
+  }
+
   /**
    * The tick at which the next timer is due, or an earlier one; Long.MAX_VALUE if there is none.
    */
@@ -401,6 +407,7 @@ final class QueueJobs {
   int turn(long now, int max) {
     if (cold != null) {
       cold.turn(now);
+      wheel = wheel == null ? new TimerWheel(now) : wheel; // for the TTLs of the jobs that thaw
     }
     TimerWheel w = wheel;
     return w == null ? 0 : w.turn(now, max);

@@ -125,6 +125,21 @@ final class TimerWheel {
     return first;
   }
 
+  /** Adds a node that would have been here all along: if it is due, it fires in its turn. */
+  void addLate(QueueNode node) {
+    if (node.due > time) {
+      schedule(node);
+      return;
+    }
+    QueueNode front = due.after;
+    QueueNode back = due;
+    while (back.before != due && back.before.due > node.due && front.due <= node.due) {
+      front = front.after;
+      back = back.before;
+    }
+    (back.before == due || back.before.due <= node.due ? back : front).precededBy(node);
+  }
+
   /** The time of the node that {@link #poll} would return; Long.MAX_VALUE if there is none. */
   long firstDue() {
     return due.isAlone() ? Long.MAX_VALUE : due.after.due;
