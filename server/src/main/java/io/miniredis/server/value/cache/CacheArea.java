@@ -5,11 +5,12 @@ public final class CacheArea {
   private final DiskCache cache;
   private final RecordFiles records;
   private final SortedIndex index;
+  private long bytesWhenClosed;
 
-  CacheArea(DiskCache cache, long indexBytes) {
+  CacheArea(DiskCache cache) {
     this.cache = cache;
     records = new RecordFiles(cache);
-    index = new SortedIndex(cache, indexBytes);
+    index = new SortedIndex(cache);
   }
 
   public DiskCache cache() {
@@ -24,12 +25,14 @@ public final class CacheArea {
     return index;
   }
 
+  /** Closing leaves it unchanged, since that is no change of the value that counts it. */
   public long heapBytes() {
-    return records.heapBytes() + index.heapBytes();
+    return bytesWhenClosed > 0 ? bytesWhenClosed : records.heapBytes() + index.heapBytes();
   }
 
   /** Gives up all files. Those that a snapshot reads stay until it has passed them. */
   public void close() {
+    bytesWhenClosed = heapBytes();
     records.close();
     index.close();
     cache.closed(this);

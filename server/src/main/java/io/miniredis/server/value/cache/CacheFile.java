@@ -33,6 +33,12 @@ final class CacheFile {
     }
   }
 
+  /** Releases the file for its owner. */
+  void giveUp() {
+    awaitErasure();
+    release();
+  }
+
   /** Counts the file in {@link DiskCache#filesToErase} until it is deleted. */
   void awaitErasure() {
     cache.filesToErase.addAndGet(awaitsErasure.getAndSet(true) ? 0 : 1);

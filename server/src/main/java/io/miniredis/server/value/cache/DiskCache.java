@@ -25,7 +25,7 @@ public final class DiskCache {
     /** Returns an existing directory that no other server uses. Asked for each new file. */
     Path directory() throws IOException;
 
-    /** The heap that an area may take for the pages of its index. */
+    /** The heap that all areas together may take for the pages of their indexes. */
     long indexBytes();
 
     /** Called once, under any locks, when a read has failed. */
@@ -41,6 +41,7 @@ public final class DiskCache {
   final AtomicLong records = new AtomicLong();
   final AtomicLong filesToErase = new AtomicLong();
   private final AtomicLong damages = new AtomicLong();
+  volatile long indexBytesPerArea;
   private volatile @Nullable String damage;
   private volatile @Nullable String writeFailure;
 
@@ -50,9 +51,14 @@ public final class DiskCache {
 
   /** Opens an empty area. It has no file before its first write. */
   public CacheArea open() {
-    CacheArea area = new CacheArea(this, host.indexBytes());
+    CacheArea area = new CacheArea(this);
     areas.add(area);
+    shareIndexBytes();
     return area;
+  }
+
+  private void shareIndexBytes() {
+    indexBytesPerArea = host.indexBytes() / Math.max(1, areas.size());
   }
 
   /** Whether any area is open. */
@@ -76,6 +82,7 @@ public final class DiskCache {
 
   /**
    * The number of files that may still have bytes of {@linkplain RecordFiles#erase erased} data.
+   * That includes all files that wait for their deletion, or for a snapshot to pass them.
    */
   public long filesToErase() {
     return filesToErase.get();
@@ -121,6 +128,7 @@ public final class DiskCache {
 
   void closed(CacheArea area) {
     areas.remove(area);
+    shareIndexBytes();
     if (areas.isEmpty()) {
       writeFailure = null;
     }

@@ -16,7 +16,7 @@ final class IndexPages {
   private static final long PAGE_HEAP_BYTES = IndexPage.BYTES + 104L;
 
   private final DiskCache cache;
-  private final long maxCached;
+
   private final SequencedMap<Integer, IndexPage> cached = new LinkedHashMap<>(16, 0.75f, true);
   private @Nullable CacheFile file;
   private CacheFile.@Nullable Handle handle;
@@ -24,9 +24,8 @@ final class IndexPages {
   private int count;
   private int firstFree = NONE;
 
-  IndexPages(DiskCache cache, long heapBytes) {
+  IndexPages(DiskCache cache) {
     this.cache = cache;
-    maxCached = Math.max(MIN_CACHED, heapBytes / PAGE_HEAP_BYTES);
   }
 
   long heapBytes() {
@@ -76,6 +75,7 @@ final class IndexPages {
 
   /** Drops the pages beyond the limit, and returns whether it could write all that it had to. */
   boolean trim() {
+    long maxCached = Math.max(MIN_CACHED, cache.indexBytesPerArea / PAGE_HEAP_BYTES);
     for (long surplus = cached.size() - maxCached; surplus > 0; surplus--) {
       IndexPage oldest = cached.firstEntry().getValue();
       if (oldest.isDirty && !write(oldest)) {
@@ -106,7 +106,7 @@ final class IndexPages {
     cached.clear();
     if (handle != null && file != null) {
       handle.close();
-      file.release();
+      file.giveUp();
     }
     handle = null;
   }

@@ -65,6 +65,12 @@ final class RecordFile {
     file.release();
   }
 
+  /** Releases the original, which is no copy. */
+  void giveUp() {
+    handle.close();
+    file.giveUp();
+  }
+
   /** Gives up the buffer, which must be empty. */
   byte[] seal() {
     byte[] buffer = tail;
@@ -145,7 +151,7 @@ final class RecordFile {
 
   private static int checksum(ByteBuffer fields, byte[] body) {
     CRC32C sum = new CRC32C();
-    sum.update(fields.array(), 0, fields.limit());
+    sum.update(fields.array(), fields.arrayOffset(), fields.limit());
     sum.update(body);
     return (int) sum.getValue();
   }

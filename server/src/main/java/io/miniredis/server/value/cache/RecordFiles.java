@@ -161,7 +161,7 @@ public final class RecordFiles {
     sealedHeapBytes -= file == last ? 0 : file.heapBytes();
     last = file == last ? null : last;
     compacted = file == compacted ? null : compacted;
-    file.release();
+    file.giveUp();
   }
 
   // ---- reading
@@ -263,7 +263,7 @@ public final class RecordFiles {
   }
 
   void close() {
-    files.values().forEach(RecordFile::release);
+    files.values().forEach(RecordFile::giveUp);
     files.clear();
     last = null;
     count(-count, -liveBytes);

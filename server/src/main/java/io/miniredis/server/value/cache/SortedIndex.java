@@ -12,8 +12,8 @@ public final class SortedIndex {
   private final IndexPages pages;
   private int root;
 
-  SortedIndex(DiskCache cache, long heapBytes) {
-    pages = new IndexPages(cache, heapBytes);
+  SortedIndex(DiskCache cache) {
+    pages = new IndexPages(cache);
     root = pages.allocate(true).number;
   }
 
