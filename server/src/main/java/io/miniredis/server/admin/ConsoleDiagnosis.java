@@ -145,23 +145,23 @@ final class ConsoleDiagnosis {
     long bytes = backlog.cache().fileBytes();
     String advice =
         "Add workers, delete jobs, or "
-            + (backlog.volume().fullAt() < backlog.allowance()
-                ? "add disk space."
-                : "raise queue-disk-limit.");
+            + (backlog.isBoundByVolume() ? "add disk space." : "raise queue-disk-limit.");
     if (backlog.writeFailure() != null) {
       warning(
           "backlog",
           "Waiting jobs cannot move to disk",
           "Puts get OOM errors once the memory is full. Free space in dir, or check its disk and"
               + " permissions. The log has the cause.");
+    } else if (bytes == 0 || engine.memory().disk().isFull()) {
+      return;
     } else if (backlog.isFull()) {
       critical(
           "backlog",
-          "Waiting jobs have reached queue-disk-limit",
+          backlog.isBoundByVolume()
+              ? "Waiting jobs have used their share of the disk"
+              : "Waiting jobs have reached queue-disk-limit",
           "Puts to long queues get OOM errors, while other writes go on. " + advice);
-    } else if (backlog.allowance() > 0
-        && backlog.room() < bytes / 4 // as in the alert rule
-        && !engine.memory().disk().isFull()) {
+    } else if (backlog.allowance() > 0 && backlog.room() < bytes / 4) { // as in the alert rule
       warning(
           "backlog",
           "Waiting jobs have used "

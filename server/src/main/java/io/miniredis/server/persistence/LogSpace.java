@@ -18,6 +18,7 @@ import io.miniredis.server.persistence.snapshot.TemporarySnapshots;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
@@ -199,7 +200,7 @@ final class LogSpace {
       room = roomWith(free + snapshot, sizes, base, usage);
     }
 
-    account.limitCache(room, limit);
+    account.limitCache(room, limit, List.of());
     boolean isFull = account.updateFull(room, false, false);
     if (isFull != quota.isFull()) {
       report(isFull, room);

@@ -239,7 +239,7 @@ class BacklogOnDiskTest {
     start();
     local.engine.memory().backlog().fitInto(new BacklogLimiter.Volume(0, 0, 0));
 
-    putUntil(AT_MEMORY, "");
+    putUntil("-OOM waiting jobs have used their share of the disk", "");
 
     assertThat(caches()).isEmpty();
   }

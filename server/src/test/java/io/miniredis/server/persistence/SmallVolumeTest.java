@@ -33,6 +33,7 @@ class SmallVolumeTest {
   private static final int VOLUME_MIB = 50;
   private static final int JOB_BYTES = 10_240;
   private static final int JOBS_IN_VOLUME = (VOLUME_MIB << 20) / JOB_BYTES;
+  private static final String NO_MORE_JOBS = "-OOM waiting jobs have used their share of the disk";
   private static final String FULL = "-OOM command not allowed when the disk is full";
 
   @TempDir Path parent;
@@ -94,10 +95,14 @@ class SmallVolumeTest {
   }
 
   private int putUntilRefused() {
+    return putUntil(FULL);
+  }
+
+  private int putUntil(String error) {
     for (int jobs = 0; ; jobs++) {
       String reply = client.send("Q.PUT", "q", payload());
       if (reply.startsWith("-")) {
-        assertThat(reply).startsWith(FULL);
+        assertThat(reply).startsWith(error);
         return jobs;
       }
     }
@@ -211,7 +216,10 @@ class SmallVolumeTest {
   @Test
   void aBacklogOnDiskTakesAQuarterAndCanFailAndDrainAlsoAfterARestart() {
     start("maxmemory", "4mb", "save", "1 1");
-    int jobs = putUntilRefused();
+    int jobs = putUntil(NO_MORE_JOBS);
+    for (int i = 0; i < 10; i++) {
+      assertThat(client.send("SET", "k" + i, payload())).isEqualTo("+OK");
+    }
     assertThat(jobs).isBetween(JOBS_IN_VOLUME / 5, JOBS_IN_VOLUME / 3);
     assertThat(reports("queue_disk_room:0")).isTrue();
     String fail =
@@ -234,7 +242,7 @@ class SmallVolumeTest {
     Path reserve = directory.resolve("appendonlydir/appendonly.aof.reserve");
     Await.patiently("it has its reserve", () -> reserve.toFile().length() == DiskReserve.BYTES);
     disk.fill();
-    finish(600 + putUntilRefused());
+    finish(600 + putUntil("-OOM"));
     disk.free();
     awaitRoom();
   }

@@ -104,8 +104,8 @@ public final class DiskLimits {
             quota.logged(), memory.storedAnywhere(), member.offset() + uncommitted);
     SnapshotHistory snapshots = member.snapshots();
     DiskRoom room = account.estimate(space, snapshots.last(), usage);
-    account.limitCache(room, Long.MAX_VALUE);
     List<Member> others = others(room, uncommitted);
+    account.limitCache(room, Long.MAX_VALUE, others.stream().map(Member::room).toList());
 
     int size = member.members().size();
     long kept = leadership == null ? GroupDisks.toKeepFree(size, room, others) : 0;

@@ -104,7 +104,18 @@ public final class BacklogLimiter {
 
   /** The bytes by which the files may grow until the allowance or the disk refuses puts. */
   public long room() {
-    return Math.max(0, Math.min(allowance, volume.fullAt) - cache.fileBytes());
+    return Math.max(0, Math.min(allowance, shareOfVolume()) - cache.fileBytes());
+  }
+
+  /** Whether the disk stops puts earlier than the allowance does. */
+  public boolean isBoundByVolume() {
+    return shareOfVolume() < allowance;
+  }
+
+  /** Puts stop before the disk is full, so that other data can still be written. */
+  private long shareOfVolume() {
+    long fullAt = Math.max(0, volume.fullAt);
+    return fullAt - Math.min(fullAt / 8, budget.limit());
   }
 
   /**
@@ -139,9 +150,9 @@ public final class BacklogLimiter {
     if (movesEverything) {
       return Overflow.EVERYTHING;
     }
-    long size = cache.fileBytes();
     boolean isOpen =
-        (isAccepted ? allowance > 0 || cache.isInUse() : size < allowance) && size < volume.ceiling;
+        (isAccepted ? allowance > 0 || cache.isInUse() : room() > 0)
+            && cache.fileBytes() < volume.ceiling;
     if (movable <= KEPT_BYTES || !(isOpen || isAccepted)) {
       return 0;
     }
@@ -157,8 +168,7 @@ public final class BacklogLimiter {
 
   /** Whether a queue that has jobs on disk must get no more. */
   public boolean isFull() {
-    long most = allowance;
-    return most > 0 && cache.fileBytes() >= most;
+    return allowance > 0 && room() == 0;
   }
 
   /**
@@ -216,6 +226,9 @@ public final class BacklogLimiter {
 
   /** The error line for a put while {@link #isFull}, or a follow-up beyond the reserve. */
   public String fullError() {
+    if (isBoundByVolume()) {
+      return "OOM waiting jobs have used their share of the disk, and the rest is kept for the log and other data; let workers catch up, delete jobs, or add disk space";
+    }
     return String.format(
         Locale.ROOT,
         "OOM waiting jobs have reached 'queue-disk-limit' of %d bytes; let workers catch up, delete"
@@ -253,7 +266,7 @@ public final class BacklogLimiter {
 
     @Override
     public long indexBytes() {
-      return Math.min(budget.limit() / 128, 16 << 20);
+      return Math.min(budget.limit() / 48, 64 << 20);
     }
 
     @Override

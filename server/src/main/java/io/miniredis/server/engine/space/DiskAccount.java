@@ -6,6 +6,7 @@ import io.miniredis.server.engine.memory.BacklogLimiter;
 import io.miniredis.server.engine.memory.DiskQuota;
 import io.miniredis.server.engine.memory.DiskQuota.Grant;
 import io.miniredis.server.engine.memory.MemoryBudget;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
@@ -97,10 +98,11 @@ public final class DiskAccount {
    * Keeps the cache of waiting jobs out of the room for the next snapshot.
    *
    * @param free the most by which it can grow before another file has to be removed
+   * @param others the disks of the other members of its group, which must hold the same jobs
    */
-  public void limitCache(DiskRoom room, long free) {
+  public void limitCache(DiskRoom room, long free, List<DiskRoom> others) {
     BacklogLimiter backlog = memory.backlog();
-    backlog.fitInto(room.forCache(backlog.cache().fileBytes(), free));
+    backlog.fitInto(room.forCache(backlog.cache().fileBytes(), free, others));
   }
 
   /**

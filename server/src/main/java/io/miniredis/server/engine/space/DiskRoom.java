@@ -1,6 +1,7 @@
 package io.miniredis.server.engine.space;
 
 import io.miniredis.server.engine.memory.BacklogLimiter;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -132,6 +133,10 @@ public record DiskRoom(DiskSpace space, long likelyBytes, long mostBytes, long c
     return canCompact() ? potentialAtWorst() - margins(RESERVE_FOR_JOBS) : 0;
   }
 
+  private long forMoreJobs() {
+    return (long) ((potentialAtWorst() - margins(FULL)) / COST_OF_BACKLOG);
+  }
+
   private long potentialAtWorst() {
     return space.capacity() - 2 * mostBytes - cacheGrowth;
   }
@@ -141,9 +146,11 @@ public record DiskRoom(DiskSpace space, long likelyBytes, long mostBytes, long c
    *
    * @param size of its files now
    * @param free the most by which they can grow before another file has to be removed
+   * @param others the disks that must hold the same jobs
    */
-  BacklogLimiter.Volume forCache(long size, long free) {
-    long untilFull = (long) ((potentialAtWorst() - margins(FULL)) / COST_OF_BACKLOG);
+  BacklogLimiter.Volume forCache(long size, long free, List<DiskRoom> others) {
+    long untilFull =
+        others.stream().mapToLong(DiskRoom::forMoreJobs).reduce(forMoreJobs(), Math::min);
     long besideSnapshot =
         Math.min(potential() - margins(COMPACTABLE + 0.5), headroom() - margins(0.5));
     return new BacklogLimiter.Volume(
