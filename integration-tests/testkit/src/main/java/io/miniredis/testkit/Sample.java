@@ -26,6 +26,11 @@ public final class Sample {
     return of(table.lines()).map(line -> line.split(" +\\| ", -1));
   }
 
+  /** Whether a case runs that is in no table. */
+  public static boolean includes(String name) {
+    return Math.floorMod(name.hashCode() + Long.getLong("seed", 1), step()) == 0;
+  }
+
   /** How many of these rounds run; at least one. */
   public static int count(int rounds) {
     return count(rounds, step());

@@ -57,6 +57,28 @@ class ConformanceTest {
   }
 
   @Test
+  @Tag("slow")
+  void soAreThoseOfQueuesWithAllJobsOnDisk() throws IOException {
+    try (TestServer server = OurServer.start(MiniRedis.builder());
+        CaseRunner onDisk = new CaseRunner(server);
+        RawConnection admin = new RawConnection(server.port())) {
+      assertThat(admin.call("DEBUG", "JOBS-TO-DISK", "1").reply().string()).isEqualTo("OK");
+      List<Case> ofQueues =
+          cases.entrySet().stream()
+              .filter(file -> file.getKey().startsWith("queue/"))
+              .flatMap(file -> file.getValue().stream())
+              .toList();
+      assertThat(ofQueues).isNotEmpty();
+      for (Case test : ofQueues) {
+        for (int protocol : test.protocols()) {
+          Difference.assertNone(
+              onDisk.differences(test, protocol, recordings.replies(test, protocol)));
+        }
+      }
+    }
+  }
+
+  @Test
   void everyRecordingHasItsCase() throws IOException {
     for (String file : recordings.files()) {
       assertThat(recordings.in(file))

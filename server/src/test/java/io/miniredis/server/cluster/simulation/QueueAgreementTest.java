@@ -15,10 +15,12 @@ import org.junit.jupiter.api.Test;
 class QueueAgreementTest {
   @Test
   @Tag("slow")
-  void membersAgreeWhetherTheyHaveLedReplayedOrLoadedASnapshot() {
+  void membersAgreeWhetherTheyHaveLedReplayedLoadedASnapshotOrMovedJobs() {
     Scenario.play(
         Shape.group(3, "cluster-snapshot-log-size 2000"),
         simulation -> {
+          simulation.movesJobs = true;
+          simulation.follower().server().engine().memory().backlog().moveEverything(true);
           for (int i = Integer.getInteger("queues", 2); i > 0; i--) {
             ScratchQueues queues = new ScratchQueues(simulation, "");
             simulation.leader().call("FLUSHALL");

@@ -99,6 +99,7 @@ final class RandomRun {
     try (TemporaryDirectory directory = new TemporaryDirectory();
         Simulation simulation = new Simulation(seed, shape(seed), reader, notYet -> {})) {
       simulation.trace.note(simulation.shape);
+      simulation.movesJobs = seed % 4 != 0;
       RandomRun run = new RandomRun(simulation, directory.path);
       simulation.members().forEach(SimulatedNode::start);
       run.disturb();

@@ -57,7 +57,8 @@ final class SimulatedNode {
       SimulatedLog log,
       SimulatedBus bus,
       SimulatedTransport transport,
-      Persistence persistence) {}
+      Persistence persistence,
+      SimulatedCache cache) {}
 
   final SimulatedGroup group;
   final NodeAddress address;
@@ -82,6 +83,7 @@ final class SimulatedNode {
   private final Deque<SimulatedClient> pool = new ArrayDeque<>();
   private @Nullable Server server;
   private byte @Nullable [] snapshotFile;
+  private int starts;
   private long skewMillis;
   private long stepMillis;
   private long suspendedNanos;
@@ -138,6 +140,11 @@ final class SimulatedNode {
         writeRestore(disk, parts.persistence().file(), usersOfRestore);
       }
       parts.persistence().useGroupLog(/* hasDirectory= */ true);
+      SimulatedCache cache = new SimulatedCache(engine.memory().backlog());
+      engine
+          .memory()
+          .backlog()
+          .moveEverything(simulation.movesJobs && (address.port() + starts++) % 3 != 0);
       ClusterLayout layout =
           ClusterLayout.of(
               config, address.host(), List.of(address.port()), parts.persistence().initialData());
@@ -147,7 +154,7 @@ final class SimulatedNode {
               layout,
               (settings, self, members, tasks) -> new ClusterProvider.Services(log, bus));
       cluster.watch(engine, List.of(transport.eventLoop()));
-      server = new Server(host, engine, cluster, log, bus, transport, parts.persistence());
+      server = new Server(host, engine, cluster, log, bus, transport, parts.persistence(), cache);
     } catch (IOException e) {
       throw new AssertionError(address + " cannot start", e);
     }
@@ -207,6 +214,7 @@ final class SimulatedNode {
       server.log.close();
       server.bus.close();
       server.host.crash();
+      server.cache.delete();
       server = null;
       simulation.network.paused.remove(address);
       List.copyOf(clients).forEach(SimulatedClient::closed);

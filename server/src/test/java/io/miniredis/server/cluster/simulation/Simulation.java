@@ -52,6 +52,10 @@ final class Simulation implements AutoCloseable {
   }
 
   final Shape shape;
+
+  /** Whether two of three servers that start move every job to disk that can move. */
+  boolean movesJobs;
+
   final Random random;
   final SimulatedScheduler scheduler;
   final Trace trace;
@@ -108,6 +112,7 @@ final class Simulation implements AutoCloseable {
     TestLogs.divertTo(null);
     TestLogs.keepAll(false);
     scheduler.close();
+    nodes.stream().filter(SimulatedNode::isRunning).forEach(node -> node.server().cache().delete());
   }
 
   // ---- time

@@ -7,9 +7,13 @@ import io.miniredis.testkit.Await;
 import io.miniredis.testkit.TestClient;
 import java.time.Duration;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.ClassTemplate;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Base class for tests of queues: a server, a client, and blocked clients. */
+@ClassTemplate
+@ExtendWith(InMemoryAndOnDisk.class)
 abstract class QueueTestBase {
   @RegisterExtension final TestServer server = new TestServer();
   TestClient client;
@@ -19,9 +23,9 @@ abstract class QueueTestBase {
     client = server.client();
   }
 
-  /** Sends a line of words without blanks. */
+  /** Sends a line of words without blanks. The reply does not say where the jobs are. */
   String send(String line) {
-    return client.send(line.split(" "));
+    return client.send(line.split(" ")).replaceFirst(" on-disk :\\d+ disk-bytes :\\d+", "");
   }
 
   /** Returns a client that is blocked by a command. */
