@@ -588,7 +588,7 @@ class ArchitectureTest {
               "AofThread",
               "AofWriter",
               "DiskReserve",
-              "DocumentDeletion",
+              "Call",
               "FullSync",
               "Indexer",
               "MasterLink",
@@ -627,6 +627,7 @@ class ArchitectureTest {
               "TableSort",
               "UniversalHash",
               // outside the engine
+              "CacheDirectory",
               "CommandFaultScope",
               "ConsoleTunnel",
               "PendingRestore");

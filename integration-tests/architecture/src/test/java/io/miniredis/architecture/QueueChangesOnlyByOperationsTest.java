@@ -20,9 +20,10 @@ class QueueChangesOnlyByOperationsTest {
   private static final String VALUES = "io.miniredis.server.queue.value";
   private static final String OPERATIONS = ".*\\.(\\w*Operation\\w*|Delivery)(\\$.*)?";
 
-  /** Their fields are caches, timers, or no part of a queue. */
+  /** Their fields are caches, timers, cursors, or where a job is stored. */
   private static final String TOOLS =
-      ".*\\.(JobPager|JobIndex|FlowIndex|MemoryStall|TimerWheel|QueueHasher)(\\$.*)?";
+      ".*\\.(JobPager|JobIndex|FlowIndex|MemoryStall|TimerWheel|QueueHasher"
+          + "|Cold\\w+|DelayedJobs|\\w+Walk)(\\$.*)?";
 
   @Test
   void otherPublicMethodsChangeOnlyWhatAServerKeepsForItself() {
@@ -46,6 +47,7 @@ class QueueChangesOnlyByOperationsTest {
         .containsExactlyInAnyOrder(
             // timers, and the limits that only hold back the leader
             "QueueValue.reschedule",
+            "QueueValue.turn",
             "QueueValue.endSpacing",
             "QueueValue.isIdle",
             "QueueValue.checkLettersAt",
@@ -65,6 +67,7 @@ class QueueChangesOnlyByOperationsTest {
             "QueueFlows.dropReports",
             "Orphans.next",
             // they create an empty part, or change a new queue
+            "GroupOrder.forEach",
             "QueueValue.flows",
             "QueueValue.groupFreeAt",
             "QueueValue.copy",

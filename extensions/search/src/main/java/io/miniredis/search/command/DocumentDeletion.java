@@ -10,8 +10,6 @@ import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.client.CommandRetryException;
 import io.miniredis.server.engine.spec.KeyspaceEvent;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 
 /**
  * FT.DROPINDEX DD: deletes the keys of an index in batches, between which other clients run.
@@ -22,9 +20,6 @@ import java.util.concurrent.locks.LockSupport;
 final class DocumentDeletion {
   /** About a millisecond of work. */
   private static final int BATCH = 256;
-
-  /** Long enough for the threads that wait for a shard to wake up. */
-  private static final long PAUSE_NANOS = TimeUnit.MICROSECONDS.toNanos(500);
 
   private final SearchIndex index;
 
@@ -100,12 +95,7 @@ final class DocumentDeletion {
 
   private CommandRetryException pause(Call call) {
     return index.hasAllDocuments()
-        ? call.suspend(this::sleep, Indexes.of(call).threads().maintenance(), null)
+        ? call.pause(this)
         : call.suspend(() -> this, index::whenAllDocuments, null);
-  }
-
-  private DocumentDeletion sleep() {
-    LockSupport.parkNanos(PAUSE_NANOS);
-    return this;
   }
 }
