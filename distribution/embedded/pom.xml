@@ -225,13 +225,21 @@
                   </includes>
                 </filter>
                 <!-- Nothing refers to blocking sockets, client pools, traffic shaping, packet captures,
-                     address filters or Java serialization. -->
+                     address filters, Java serialization, the transports for tests, groups of channels,
+                     or the maps of primitive keys other than int. -->
                 <filter>
                   <artifact>io.netty:*</artifact>
                   <excludes>
                     <exclude>io/netty/channel/oio/**</exclude>
                     <exclude>io/netty/channel/socket/oio/**</exclude>
                     <exclude>io/netty/channel/pool/**</exclude>
+                    <exclude>io/netty/channel/local/**</exclude>
+                    <exclude>io/netty/channel/embedded/**</exclude>
+                    <exclude>io/netty/channel/group/**</exclude>
+                    <exclude>io/netty/util/collection/Byte*</exclude>
+                    <exclude>io/netty/util/collection/Char*</exclude>
+                    <exclude>io/netty/util/collection/Short*</exclude>
+                    <exclude>io/netty/util/collection/Long*</exclude>
                     <exclude>io/netty/handler/traffic/**</exclude>
                     <exclude>io/netty/handler/pcap/**</exclude>
                     <exclude>io/netty/handler/ipfilter/**</exclude>
