@@ -22,6 +22,7 @@ final class IndexPage {
   final byte[] bytes = new byte[BYTES];
   int number;
   boolean isDirty;
+  boolean isUsed; // since its last chance
 
   void reset(boolean isLeaf) {
     INT_LE.set(bytes, IS_LEAF, isLeaf ? 1 : 0);
