@@ -235,6 +235,24 @@ class BacklogOnDiskTest {
   }
 
   @Test
+  void aPurgeDropsTheFilesAlsoIfAFewJobsStayAndIdsAreRemembered() throws IOException {
+    start();
+    send("Q.CREATE q DEDUP 60000");
+    put(3 * JOBS_PER_MIB);
+    local.engine.memory().backlog().moveEverything(true);
+    send("Q.PUT q later ID stays DELAY 1000");
+    send("Q.PUT q now ID goes");
+
+    assertThat(send("Q.PURGE q STATE READY")).isEqualTo(":" + (3 * JOBS_PER_MIB + 1));
+
+    tickUntil("the files are gone", () -> info("queue_disk_bytes").equals("0"));
+    assertThat(info("queue_disk_jobs")).isEqualTo("1");
+    assertThat(send("Q.PUT q again ID goes")).isEqualTo("goes");
+    pass(1);
+    assertThat(send("Q.GET q COUNT 3 NOWAIT")).contains("again", "later");
+  }
+
+  @Test
   void theCacheLeavesTheRoomForTheNextSnapshot() throws IOException {
     start();
     local.engine.memory().backlog().fitInto(new BacklogLimiter.Volume(0, 0, 0));

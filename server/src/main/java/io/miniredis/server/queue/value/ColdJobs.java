@@ -90,8 +90,40 @@ final class ColdJobs {
     }
   }
 
-  /** Forgets all jobs at once. The caller takes them from the counts of the queue first. */
-  void clear() {
+  /**
+   * Moves the jobs of some orders to new files, and forgets all others at once. The caller takes
+   * those from the counts of the queue. If a write fails, nothing changes, and the result is false.
+   */
+  boolean retainOnly(List<ColdOrder> orders) {
+    CacheArea next = cache.open();
+    next.records().continueAt(area().records().nextLocation());
+    for (ColdOrder order : orders) {
+      for (IndexKey key = order.first(); key != null; key = order.next(key, true)) {
+        CachedRecord stored = area().records().read(key.location());
+        if (next.records().append(stored.fields(), stored.body()) == RecordFiles.FAILED) {
+          next.close();
+          return false;
+        }
+      }
+    }
+    clear();
+    area = next;
+    next.records()
+        .scan(
+            0,
+            stored -> {
+              index(decode(stored), stored.location(), 1);
+              return true;
+            });
+    if (size() == 0) {
+      closeArea();
+    }
+    return true;
+  }
+
+  private void clear() {
+    letters.clear();
+    groups.forEach(group -> group.line.cold = null);
     ready.clear();
     dead.clear();
     delayed.onDisk.clear();
@@ -234,6 +266,12 @@ final class ColdJobs {
   /** A copy of a job that stays on disk. It must not be changed, nor passed to an operation. */
   QueueJob peek(IndexKey key) {
     return read(key).job();
+  }
+
+  /** As {@link #peek(IndexKey)}; null if no job with this id is on disk. */
+  @Nullable QueueJob peek(Slice id) {
+    IndexKey key = ids.find(id);
+    return key == null ? null : peek(key);
   }
 
   ColdRecord read(IndexKey key) {

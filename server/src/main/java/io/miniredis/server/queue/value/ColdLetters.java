@@ -5,7 +5,6 @@ import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.cache.IndexKey;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** The dead letters among the {@link ColdJobs}, in the orders of a {@link LetterIndex}. */
@@ -82,9 +81,13 @@ final class ColdLetters {
     }
   }
 
-  /** Forgets all letters, and passes on their number for each origin. */
-  void clear(ObjIntConsumer<String> dropped) {
-    byOrigin.forEach((origin, order) -> dropped.accept(origin, order.size()));
+  Map<String, Integer> countsByOrigin() {
+    Map<String, Integer> counts = new HashMap<>();
+    byOrigin.forEach((origin, order) -> counts.put(origin, order.size()));
+    return counts;
+  }
+
+  void clear() {
     byOrigin.clear();
     all.clear();
     renamed.clear();

@@ -2,10 +2,13 @@ package io.miniredis.server.queue.value;
 
 import io.miniredis.server.value.cache.IndexKey;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Removes many of the {@link ColdJobs} of a queue, in bounded memory. */
@@ -14,22 +17,49 @@ record ColdPurge(QueueJobs jobs, ColdJobs cold) {
       List.of(JobState.READY, JobState.DELAYED, JobState.DEAD);
 
   /**
-   * Drops all jobs on disk without reading them, and returns their number. Does nothing unless all
-   * are in the given states, and it makes no difference in which order their groups go on.
+   * Drops the jobs on disk that are in some states without reading them, and returns their number.
+   * Those that stay move to new files. Does nothing if that is more work than reading the others,
+   * or if it makes a difference in which order their groups go on.
+   *
+   * @param history must forget the ids of the dropped jobs
    */
-  int dropAll(Predicate<JobState> isPurged) {
-    if (STATES.stream().anyMatch(state -> cold.count(state) > 0 && !isPurged.test(state))
+  int drop(Predicate<JobState> isPurged, JobHistory history) {
+    List<JobState> purged = STATES.stream().filter(isPurged).toList();
+    int dropped = purged.stream().mapToInt(cold::count).sum();
+    if (dropped <= (long) cold.size() - dropped + history.idCount()
         || (!isPurged.test(JobState.READY) && cold.groups.stream().anyMatch(this::isHeldUp))) {
       return 0;
     }
-    int dropped = cold.size();
-    STATES.forEach(state -> jobs.uncount(state, cold.count(state)));
-    jobs.scheduled -= cold.scheduled;
-    cold.letters.clear(jobs::uncountLetters);
-    List<JobGroup> groups = List.copyOf(cold.groups);
-    cold.clear();
-    groups.forEach(group -> jobs.groups().dropCold(group));
+    history.forgetIds(id -> cold.peek(id) instanceof QueueJob job && isPurged.test(job.state));
+
+    int[] counts = STATES.stream().mapToInt(cold::count).toArray();
+    int scheduled = cold.scheduled;
+    Map<String, Integer> letters = cold.letters.countsByOrigin();
+    Map<JobGroup, ColdGroup> parts = new LinkedHashMap<>();
+    cold.groups.forEach(group -> parts.put(group, Objects.requireNonNull(group.line.cold)));
+    if (!cold.retainOnly(
+        STATES.stream().filter(isPurged.negate()).flatMap(this::orders).toList())) {
+      return 0;
+    }
+    purged.forEach(state -> jobs.uncount(state, counts[STATES.indexOf(state)]));
+    jobs.scheduled -= scheduled - cold.scheduled;
+    Map<String, Integer> left = cold.letters.countsByOrigin();
+    letters.forEach((origin, n) -> jobs.uncountLetters(origin, n - left.getOrDefault(origin, 0)));
+    parts.forEach((group, before) -> jobs.groups().dropCold(group, before, isPurged));
     return dropped;
+  }
+
+  /** The orders that together have each job in a state once. */
+  private Stream<ColdOrder> orders(JobState state) {
+    return switch (state) {
+      case READY ->
+          Stream.concat(
+              Stream.of(cold.ready.byNumber),
+              cold.groups.stream()
+                  .map(group -> Objects.requireNonNull(group.line.cold).inState(state)));
+      case DEAD -> Stream.of(cold.dead.byNumber);
+      default -> Stream.of(cold.delayed.onDisk);
+    };
   }
 
   private boolean isHeldUp(JobGroup group) {
@@ -55,11 +85,8 @@ record ColdPurge(QueueJobs jobs, ColdJobs cold) {
       if (part != null) {
         purge(part.inState(state), remover);
       }
-    } else if (state == JobState.READY) {
-      purge(cold.ready.byNumber, remover);
-      List.copyOf(cold.groups).forEach(each -> purge(state, each, remover));
     } else {
-      purge(state == JobState.DEAD ? cold.dead.byNumber : cold.delayed.onDisk, remover);
+      orders(state).toList().forEach(order -> purge(order, remover));
     }
   }
 

@@ -132,17 +132,19 @@ final class JobGroups {
     settle(member.group, null);
   }
 
-  /** Removes all jobs on disk from a group. */
-  void dropCold(JobGroup group) {
-    ColdGroup part = Objects.requireNonNull(group.line.cold);
-    group.line.cold = null;
+  /** Takes from the counts of a group the jobs in some states that a part of it had on disk. */
+  void dropCold(JobGroup group, ColdGroup part, Predicate<JobState> isDropped) {
+    int inLine = isDropped.test(JobState.READY) ? part.line.byNumber.size() : 0;
+    int delayed = isDropped.test(JobState.DELAYED) ? part.delayed.size() : 0;
+    int retrying = delayed > 0 ? part.retrying : 0;
+    int dead = isDropped.test(JobState.DEAD) ? part.dead.size() : 0;
     withDead -= Math.min(1, group.count(JobState.DEAD));
-    group.count(Place.IN_LINE, -part.line.byNumber.size());
-    group.count(Place.RETRYING, -part.retrying);
-    group.count(Place.SCHEDULED, part.retrying - part.delayed.size());
-    group.count(Place.DEAD, -part.dead.size());
+    group.count(Place.IN_LINE, -inLine);
+    group.count(Place.RETRYING, -retrying);
+    group.count(Place.SCHEDULED, retrying - delayed);
+    group.count(Place.DEAD, -dead);
     withDead += Math.min(1, group.count(JobState.DEAD));
-    for (int i = 0; i < part.size(); i++) {
+    for (int i = inLine + delayed + dead; i > 0; i--) {
       bySize.shrink(group);
     }
     settle(group, null);

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -499,7 +500,17 @@ public final class JobHistory implements PinnedValue.History {
   }
 
   /** Whether any id is kept for DEDUP. */
-  boolean hasIds() {
-    return ids != null && !ids.isEmpty();
+  int idCount() {
+    return ids == null ? 0 : ids.size();
+  }
+
+  void forgetIds(Predicate<Slice> isFree) {
+    if (ids != null) {
+      ids.forEach((id, _, _) -> {
+        if (isFree.test(id)) {
+          forgetId(id);
+        }
+      });
+    }
   }
 }

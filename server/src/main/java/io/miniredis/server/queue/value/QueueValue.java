@@ -1398,13 +1398,11 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
   }
 
   /**
-   * The quick start of a {@link #purge} of all groups: drops the jobs on disk unread, if all are in
-   * these states and none needs to be named. Returns their number.
+   * The quick start of a {@link #purge} of all groups: drops the jobs on disk unread, if most are
+   * in these states. Returns their number.
    */
   int dropJobsOnDisk(Predicate<JobState> isPurged) {
-    return jobs.cold == null || history.hasIds()
-        ? 0
-        : new ColdPurge(jobs, jobs.cold).dropAll(isPurged);
+    return jobs.cold == null ? 0 : new ColdPurge(jobs, jobs.cold).drop(isPurged, history);
   }
 
   // ---- the whole queue

@@ -307,9 +307,9 @@ final class RecentIds {
     }
   }
 
-  /** Visits all ids, the earliest expiry first. */
+  /** Visits all ids, the earliest expiry first. The visitor may forget the one that it gets. */
   void forEach(Visitor visitor) {
-    for (QueueNode n = inOrder.after; n != inOrder; n = n.after) {
+    for (QueueNode n = inOrder.after, next = n.after; n != inOrder; n = next, next = n.after) {
       show(n, visitor);
     }
   }
