@@ -55,7 +55,7 @@ class LongOutageTest {
         TestClient other = server.client().timeout(PATIENCE)) {
       // With jitter, the test clock would stop at a million different times.
       String create =
-          "Q.CREATE q MAXDELIVERIES 3 JITTER 0 BACKOFF %d MAX %<d".formatted(BACKOFF_MILLIS);
+          "Q.CREATE q MAXDELIVERIES 3 JITTER 0 BACKOFF %s MAX %<s".formatted(BACKOFF_MILLIS);
       assertThat(client.pipeline(key.equals("q") ? create : create + " DEADLETTER " + key))
           .containsExactly("+OK");
       put(client);

@@ -3,6 +3,7 @@ package io.miniredis.server.queue.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.server.engine.memory.MemoryPurpose;
+import java.util.Locale;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -34,7 +35,8 @@ class TokenBudgetTest extends QueueTestBase {
   }
 
   private boolean remembers(String queue, int token) {
-    return send("Q.PUT %s p TOKEN %032d".formatted(queue, token)).equals("" + token);
+    return send(String.format(Locale.ROOT, "Q.PUT %s p TOKEN %032d", queue, token))
+        .equals("" + token);
   }
 
   private long tokenBytes() {
@@ -51,6 +53,7 @@ class TokenBudgetTest extends QueueTestBase {
   @ParameterizedTest
   @ValueSource(ints = {1, 3, 50})
   void importsStayWithinTheQuarter(int queues) {
+    server.engine().memory().backlog().moveEverything(false); // 50 caches would not fit
     int perQueue = BEYOND_THE_QUARTER / queues;
     for (int done = 0; done < perQueue; done += 50) {
       for (int queue = 0; queue < queues; queue++) {
