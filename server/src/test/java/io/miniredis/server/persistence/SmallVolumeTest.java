@@ -214,13 +214,13 @@ class SmallVolumeTest {
   }
 
   @Test
-  void aBacklogOnDiskTakesAQuarterAndCanFailAndDrainAlsoAfterARestart() {
+  void aBacklogOnDiskLeavesRoomAndCanFailAndDrainAlsoAfterARestart() {
     start("maxmemory", "4mb", "save", "1 1");
     int jobs = putUntil(NO_MORE_JOBS);
     for (int i = 0; i < 10; i++) {
       assertThat(client.send("SET", "k" + i, payload())).isEqualTo("+OK");
     }
-    assertThat(jobs).isBetween(JOBS_IN_VOLUME / 5, JOBS_IN_VOLUME / 3);
+    assertThat(jobs).isBetween(JOBS_IN_VOLUME / 6, JOBS_IN_VOLUME / 4);
     assertThat(reports("queue_disk_room:0")).isTrue();
     String fail =
         "local id = redis.call('Q.GET', KEYS[1], 'NOWAIT')[1][2]"

@@ -12,7 +12,8 @@ import java.util.regex.Pattern;
 final class ScratchQueues implements ReplayWorkload.Subject {
   private static final int MANY = 2500;
   private static final long LONG = 10_000_000;
-  private static final Pattern DURATION = Pattern.compile("(-in|-age) :(\\d+)");
+  private static final Pattern ON_DISK = Pattern.compile(" on-disk :\\d+ disk-bytes :\\d+");
+private static final Pattern DURATION = Pattern.compile("(-in|-age) :(\\d+)");
   private static final Pattern OF_LEADER =
       Pattern.compile(" (waits-for (isolation|memory)|no-worker [^ \\]]+)");
   private static final Pattern ANY_LEASE =
@@ -80,7 +81,7 @@ final class ScratchQueues implements ReplayWorkload.Subject {
    */
   @Override
   public String normalize(String replies) {
-    String shared = OF_LEADER.matcher(replies).replaceAll("");
+    String shared = OF_LEADER.matcher(ON_DISK.matcher(replies).replaceAll("")).replaceAll("");
     String rounded =
         DURATION
             .matcher(ANY_LEASE.matcher(shared).replaceAll(""))
