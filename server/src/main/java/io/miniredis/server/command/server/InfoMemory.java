@@ -95,7 +95,7 @@ final class InfoMemory {
         .put("jvm_heap_room", memoryBudget.room(MemoryPurpose.WORKING))
         .put("jvm_heap_pacing_ms", memoryBudget.pacedMillis())
         .put("waiting_jobs_bytes", memoryBudget.waitingJobs())
-        .put("waiting_jobs_room", memoryBudget.room(MemoryPurpose.JOBS))
+        .put("waiting_jobs_room", memoryBudget.roomForJobs())
         .zeros(
             "mem_overhead_db_hashtable_rehashing",
             "active_defrag_running",

@@ -34,7 +34,7 @@ public final class UnlockedInfo {
         .put("jvm_heap_limit", engine.memory().currentHeapLimit())
         .put("jvm_heap_pacing_ms", engine.memory().pacedMillis())
         .put("waiting_jobs_bytes", engine.memory().waitingJobs())
-        .put("waiting_jobs_room", engine.memory().room(MemoryPurpose.JOBS))
+        .put("waiting_jobs_room", engine.memory().roomForJobs())
         .put("mem_clients_normal", engine.memory().clients());
     writePersistence(text, engine, server.persistence());
     writeReplication(text, server.replication());

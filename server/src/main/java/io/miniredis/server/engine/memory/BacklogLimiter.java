@@ -46,8 +46,7 @@ public final class BacklogLimiter {
   /** A write may succeed between two that fail, so a failure ends only after this many ticks. */
   private static final int TICKS_TO_RECOVER = 100;
 
-  /** A queue keeps this much in memory, since its part of the cache takes about as much. */
-  private static final long KEPT_BYTES = 256 << 10;
+  
 
   private final MemoryBudget budget;
   private final DiskCache cache = new DiskCache(new Host());
@@ -153,17 +152,16 @@ public final class BacklogLimiter {
     boolean isOpen =
         (isAccepted ? allowance > 0 || cache.isInUse() : room() > 0)
             && cache.fileBytes() < volume.ceiling;
-    if (movable <= KEPT_BYTES || !(isOpen || isAccepted)) {
+    if (movable == 0 || !(isOpen || isAccepted)) {
       return 0;
     }
     long limit = budget.limit();
     long waiting = Math.max(movable, budget.waitingJobs() + (uncounted > 0 ? movable : 0));
-    long surplus =
-        isOpen
+    return isOpen
             ? Math.max(
                 waiting - limit / 4, limit / 64 + uncounted - budget.room(MemoryPurpose.JOBS))
             : uncounted - budget.room(MemoryPurpose.GROWTH);
-    return Math.min(surplus, movable - KEPT_BYTES);
+    
   }
 
   /** Whether a queue that has jobs on disk must get no more. */

@@ -93,8 +93,18 @@ final class ColdMover {
   }
 
   private long surplus(Overflow overflow) {
-    return overflow.surplus(jobs.movableBytes(), 0);
+    return surplus(overflow, 0);
   }
+
+/**
+ * As {@link Overflow#surplus}, but none for jobs that take less memory than their files would. So a
+ * load can always get a queue as small as the server had it that saved it.
+ */
+long surplus(Overflow overflow, long uncounted) {
+long movable = jobs.movableBytes();
+boolean pays = movable > CacheArea.MIN_HEAP_BYTES || (jobs.cold != null && jobs.cold.areaIfAny() != null);
+return overflow.surplus(pays ? movable : 0, uncounted);
+}
 
   /** Prepares the queue for jobs on disk. */
   ColdJobs begin(Overflow overflow) {

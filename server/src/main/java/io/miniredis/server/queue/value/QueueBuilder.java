@@ -68,7 +68,7 @@ final class QueueBuilder implements QueueVisitor {
         || !jobs.isIndexed(job)
         || !(job.isWaiting() || job.state == JobState.DEAD)
         || job.hasFlow()
-        || overflow.surplus(jobs.movableBytes(), queue.bytes()) <= 0) {
+        || jobs.mover.surplus(overflow, queue.bytes()) <= 0) {
       return;
     }
     if (job.state == JobState.DELAYED && unordered) {

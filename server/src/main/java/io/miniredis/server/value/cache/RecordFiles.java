@@ -25,7 +25,7 @@ public final class RecordFiles {
   /** No location reaches this number. */
   public static final long END = 1L << 62;
 
-  private static final int BUFFER_BYTES = 64 << 10;
+  static final int BUFFER_BYTES = 64 << 10;
   private static final int MAX_OPEN = 8;
 
   /** The unused bytes that are not worth a compaction, however few are in use. */
