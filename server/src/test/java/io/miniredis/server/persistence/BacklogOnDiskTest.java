@@ -1,5 +1,6 @@
 package io.miniredis.server.persistence;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miniredis.server.engine.LocalEngine;
@@ -18,8 +19,11 @@ import java.util.Random;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The limits and the upkeep of a single server whose waiting jobs exceed its 4 MiB of memory. */
 class BacklogOnDiskTest {
@@ -327,5 +331,114 @@ assertThat(send("INFO memory")).contains("waiting_jobs_room:-");
     }
     pass(1);
     tickUntil("it saves again", () -> info("rdb_saves").equals("2"));
+  }
+
+  /** The recipe is "Erase a tenant" in docs/guides/queue-production.md. */
+  @Tag("slow")
+  @ParameterizedTest
+  @ValueSource(strings = {"nothing", "BGSAVE", "BGREWRITEAOF"})
+  void noFileKeepsTheBytesOfAnErasedTenant(String runningAtErase) throws IOException {
+    start("rdbcompression no"); // compression could hide the name
+    send("Q.CREATE q DEADLETTER letters");
+    int rounds = 24; // the dead letters alone exceed a quarter of the memory
+    for (int round = 0; round < rounds; round++) {
+      putAndFail("first", round);
+      putAndFail("erased-tenant", round);
+      putAndFail("last", round);
+    }
+    for (int round = 0; round < rounds; round++) {
+      putWaiting("first", round);
+      putWaiting("erased-tenant", round);
+      putWaiting("last", round);
+    }
+    assertThat(client.sendAndResume("SAVE")).isEqualTo("+OK");
+    assertThat(List.of(send("Q.INFO q"), send("Q.INFO letters")))
+        .allMatch(info -> info.contains("on-disk"));
+    assertThat(String.join(" ", filesWith("erased-tenant"))).contains(".rdb", ".aof", ".jobs");
+    boolean hasSnapshot = !runningAtErase.equals("nothing");
+    if (hasSnapshot) {
+      send("CONFIG SET rdb-key-save-delay 1000000000");
+      assertThat(client.sendAndResume(runningAtErase)).startsWith("+Background");
+      tickUntil("it saves", () -> !info("current_save_keys_total").equals("0"));
+    }
+
+    assertThat(send("Q.PURGE q GROUP erased-tenant ERASE")).isEqualTo(":" + 2 * rounds);
+    assertThat(send("Q.PURGE letters GROUP erased-tenant ERASE")).isEqualTo(":" + rounds);
+    if (hasSnapshot) {
+      for (int i = 0; i < 20; i++) {
+        pass(0); // compacts the files, which the snapshot has yet to read
+      }
+      assertThat(info("queue_disk_erasing")).isNotEqualTo("0");
+      send("CONFIG SET rdb-key-save-delay 0");
+      awaitSnapshots();
+      assertThat(info("rdb_last_bgsave_status") + info("aof_last_bgrewrite_status"))
+          .isEqualTo("okok");
+    }
+    assertThat(client.sendAndResume("BGREWRITEAOF")).startsWith("+Background");
+    assertThat(client.sendAndResume("SAVE")).isEqualTo("+OK");
+    awaitSnapshots();
+    tickUntil("the cache is clean", () -> info("queue_disk_erasing").equals("0"));
+
+    assertThat(filesWith("erased-tenant")).isEmpty();
+    assertThat(String.join(" ", filesWith("payload-of-last"))).contains(".rdb", ".jobs");
+    pass(3600);
+    assertOnlyOthersStay("q", List.of("ready", "delayed"), rounds);
+    assertOnlyOthersStay("letters", List.of("letter"), rounds);
+  }
+
+  /** Puts a job that has the tenant's name in its payload, its group, its ID and a header. */
+  private String putFor(String tenant, String name, String options) {
+    String id = tenant + "-" + name;
+    String put = "Q.PUT q payload-of-%s%s GROUP %s ID %s HEADER tenant %s%s";
+    assertThat(send(put.formatted(id, payload, tenant, id, tenant, options))).isEqualTo(id);
+    return id;
+  }
+
+  private void putAndFail(String tenant, int round) {
+    String id = putFor(tenant, "letter" + round, "");
+    assertThat(send("Q.GET q NOWAIT")).contains(id);
+    assertThat(send("Q.FAIL q " + id + " DEAD ERROR error-of-" + tenant)).isEqualTo("+dead");
+  }
+
+  private void putWaiting(String tenant, int round) {
+    putFor(tenant, "ready" + round, "");
+    putFor(tenant, "delayed" + round, " DELAY " + (60_000 + round));
+  }
+
+  private void assertOnlyOthersStay(String key, List<String> kinds, int rounds) {
+    List<String> expected = new ArrayList<>();
+    for (int round = 0; round < rounds; round++) {
+      for (String kind : kinds) {
+        expected.addAll(List.of("first-" + kind + round, "last-" + kind + round));
+      }
+    }
+    List<String> delivered = new ArrayList<>();
+    for (int i = 0; i < expected.size(); i++) {
+      String job = send("Q.GET " + key + " NOWAIT LEASE 0");
+      assertThat(job).contains(payload);
+      delivered.add(job.substring(0, job.indexOf(payload)).replaceAll(".*payload-of-", ""));
+    }
+    assertThat(delivered).containsExactlyInAnyOrderElementsOf(expected);
+    assertThat(send("Q.LEN " + key)).isEqualTo(":0");
+  }
+
+  private void awaitSnapshots() {
+    for (String field :
+        List.of("rdb_bgsave_in_progress", "aof_rewrite_scheduled", "aof_rewrite_in_progress")) {
+      tickUntil(field + " is 0", () -> info(field).equals("0"));
+    }
+  }
+
+  /** The files of the data directory, at any depth, that contain a text. */
+  private List<String> filesWith(String text) throws IOException {
+    List<String> found = new ArrayList<>();
+    try (Stream<Path> files = Files.walk(directory)) {
+      for (Path file : files.filter(Files::isRegularFile).toList()) {
+        if (Files.readString(file, ISO_8859_1).contains(text)) {
+          found.add(directory.relativize(file).toString());
+        }
+      }
+    }
+    return found;
   }
 }
