@@ -26,11 +26,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("slow")
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
 class LongOutageTest {
-  /** What {@code bin/mini-redis} chooses in that container. */
-  private static final String CONTAINER_FLAGS =
-      "-Xmx120m -Dmini-redis.fitting-heap-mib=120 -XX:MaxDirectMemorySize=16m"
-          + " -XX:CICompilerCount=2 -XX:ReservedCodeCacheSize=32m -XX:-UseTransparentHugePages";
-
   private static final int JOBS = Math.max(25_000, Sample.count(Sample.count(1_000_000)));
   private static final int BATCH = 250;
   private static final long BACKOFF_MILLIS = Duration.ofHours(12).toMillis();
@@ -49,7 +44,7 @@ class LongOutageTest {
   void everyJobReturnsOnceWhileOtherClientsAreServed(String key) throws IOException {
     LaunchedServer.install(directory);
     try (LaunchedServer server =
-            new LaunchedServer(directory, directory, CONTAINER_FLAGS)
+            LaunchedServer.forBacklog(directory, directory)
                 .start("--enable-test-commands", "yes", "--auto-aof-rewrite-percentage", 100);
         TestClient client = server.client().timeout(PATIENCE);
         TestClient other = server.client().timeout(PATIENCE)) {
