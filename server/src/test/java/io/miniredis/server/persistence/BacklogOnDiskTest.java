@@ -257,33 +257,33 @@ class BacklogOnDiskTest {
   }
 
   @Test
-void manyQueuesTakeNoMoreMemoryAfterARestart() throws IOException {
-start();
-int queues = 0;
-while (!send("Q.MPUT q" + queues + " VALUES 20" + (" " + payload).repeat(20)).startsWith("-")) {
-queues++;
-local.engine.serverCron().tick();
-}
-long used = local.engine.memory().stored();
-stop();
+  void manyQueuesTakeNoMoreMemoryAfterARestart() throws IOException {
+    start();
+    int queues = 0;
+    while (!send("Q.MPUT q" + queues + " VALUES 20" + (" " + payload).repeat(20)).startsWith("-")) {
+      queues++;
+      local.engine.serverCron().tick();
+    }
+    long used = local.engine.memory().stored();
+    stop();
 
-start();
+    start();
 
-assertThat(queues).isGreaterThan(10);
-assertThat(local.engine.memory().stored()).isLessThan(used + used / 2);
-}
+    assertThat(queues).isGreaterThan(10);
+    assertThat(local.engine.memory().stored()).isLessThan(used + used / 2);
+  }
 
-@Test
-void jobsOnDiskCountAsInMemoryWhereNoneAreAccepted() throws IOException {
-start();
-put(5 * JOBS_PER_MIB);
-send("CONFIG SET queue-disk-limit 0");
+  @Test
+  void jobsOnDiskCountAsInMemoryWhereNoneAreAccepted() throws IOException {
+    start();
+    put(5 * JOBS_PER_MIB);
+    send("CONFIG SET queue-disk-limit 0");
 
-assertThat(send("Q.PUT q x")).startsWith(AT_MEMORY).containsPattern("they take 5\\d{6} bytes");
-assertThat(send("INFO memory")).contains("waiting_jobs_room:-");
-}
+    assertThat(send("Q.PUT q x")).startsWith(AT_MEMORY).containsPattern("they take 5\\d{6} bytes");
+    assertThat(send("INFO memory")).contains("waiting_jobs_room:-");
+  }
 
-@Test
+  @Test
   void theCacheLeavesTheRoomForTheNextSnapshot() throws IOException {
     start();
     local.engine.memory().backlog().fitInto(new BacklogLimiter.Volume(0, 0, 0));
@@ -306,7 +306,9 @@ assertThat(send("INFO memory")).contains("waiting_jobs_room:-");
 
     pass(10);
 
-    Await.until("it is rewritten", () -> info("aof_rewrites").equals("1") && info("aof_rewrite_in_progress").equals("0"));
+    Await.until(
+        "it is rewritten",
+        () -> info("aof_rewrites").equals("1") && info("aof_rewrite_in_progress").equals("0"));
     assertThat(Long.parseLong(info("aof_current_size"))).isLessThan(10 * JOB_BYTES);
     pass(60);
     pass(60);

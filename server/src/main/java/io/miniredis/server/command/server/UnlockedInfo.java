@@ -3,7 +3,6 @@ package io.miniredis.server.command.server;
 import io.miniredis.server.command.shared.ServerParts;
 import io.miniredis.server.config.table.Settings;
 import io.miniredis.server.engine.Engine;
-import io.miniredis.server.engine.memory.MemoryPurpose;
 import io.miniredis.server.metrics.LatencyMonitor;
 import io.miniredis.server.persistence.Persistence;
 import io.miniredis.server.persistence.PersistenceInfo;

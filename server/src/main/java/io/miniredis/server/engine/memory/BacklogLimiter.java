@@ -46,8 +46,6 @@ public final class BacklogLimiter {
   /** A write may succeed between two that fail, so a failure ends only after this many ticks. */
   private static final int TICKS_TO_RECOVER = 100;
 
-  
-
   private final MemoryBudget budget;
   private final DiskCache cache = new DiskCache(new Host());
   private final Overflow accepted = new Rule(false);
@@ -158,10 +156,8 @@ public final class BacklogLimiter {
     long limit = budget.limit();
     long waiting = Math.max(movable, budget.waitingJobs() + (uncounted > 0 ? movable : 0));
     return isOpen
-            ? Math.max(
-                waiting - limit / 4, limit / 64 + uncounted - budget.room(MemoryPurpose.JOBS))
-            : uncounted - budget.room(MemoryPurpose.GROWTH);
-    
+        ? Math.max(waiting - limit / 4, limit / 64 + uncounted - budget.room(MemoryPurpose.JOBS))
+        : uncounted - budget.room(MemoryPurpose.GROWTH);
   }
 
   /** Whether a queue that has jobs on disk must get no more. */

@@ -505,7 +505,8 @@ public final class MemoryBudget {
         Locale.ROOT,
         "OOM waiting jobs have used their share of the memory: they take %d bytes, and the rest is"
             + " for other work; let workers catch up, delete data, or raise %s",
-        waitingJobs() + backlog.unacceptedBytes(), isLimitedByMaxmemory() ? "maxmemory" : limits.setting());
+        waitingJobs() + backlog.unacceptedBytes(),
+        isLimitedByMaxmemory() ? "maxmemory" : limits.setting());
   }
 
   /**
@@ -559,11 +560,11 @@ public final class MemoryBudget {
   }
 
   /** The room of {@code JOBS} for a queue with jobs on disk, which may count as in memory. */
-public long roomForJobs() {
-return room(MemoryPurpose.JOBS) - backlog.unacceptedBytes();
-}
+  public long roomForJobs() {
+    return room(MemoryPurpose.JOBS) - backlog.unacceptedBytes();
+  }
 
-/** As {@link #stored}, with the jobs on disk: about the most that a snapshot can take. */
+  /** As {@link #stored}, with the jobs on disk: about the most that a snapshot can take. */
   public long storedAnywhere() {
     return stored() + backlog.cache().recordBytes();
   }

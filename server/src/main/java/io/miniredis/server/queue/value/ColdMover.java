@@ -96,15 +96,16 @@ final class ColdMover {
     return surplus(overflow, 0);
   }
 
-/**
- * As {@link Overflow#surplus}, but none for jobs that take less memory than their files would. So a
- * load can always get a queue as small as the server had it that saved it.
- */
-long surplus(Overflow overflow, long uncounted) {
-long movable = jobs.movableBytes();
-boolean pays = movable > CacheArea.MIN_HEAP_BYTES || (jobs.cold != null && jobs.cold.areaIfAny() != null);
-return overflow.surplus(pays ? movable : 0, uncounted);
-}
+  /**
+   * As {@link Overflow#surplus}, but none for jobs that take less memory than their files would. So
+   * a load can always get a queue as small as the server had it that saved it.
+   */
+  long surplus(Overflow overflow, long uncounted) {
+    long movable = jobs.movableBytes();
+    boolean pays =
+        movable > CacheArea.MIN_HEAP_BYTES || (jobs.cold != null && jobs.cold.areaIfAny() != null);
+    return overflow.surplus(pays ? movable : 0, uncounted);
+  }
 
   /** Prepares the queue for jobs on disk. */
   ColdJobs begin(Overflow overflow) {

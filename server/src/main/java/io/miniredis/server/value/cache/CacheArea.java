@@ -3,9 +3,10 @@ package io.miniredis.server.value.cache;
 /** The part of a {@link DiskCache} that belongs to one value: its records, and an index of them. */
 public final class CacheArea {
   /** What the buffers of an area with one record take. */
-public static final long MIN_HEAP_BYTES = ReadBuffer.BYTES + RecordFiles.BUFFER_BYTES + 2L * IndexPage.BYTES;
+  public static final long MIN_HEAP_BYTES =
+      ReadBuffer.BYTES + RecordFiles.BUFFER_BYTES + 2L * IndexPage.BYTES;
 
-private final DiskCache cache;
+  private final DiskCache cache;
   private final RecordFiles records;
   private final SortedIndex index;
   private long bytesWhenClosed;

@@ -13,7 +13,7 @@ final class ScratchQueues implements ReplayWorkload.Subject {
   private static final int MANY = 2500;
   private static final long LONG = 10_000_000;
   private static final Pattern ON_DISK = Pattern.compile(" on-disk :\\d+ disk-bytes :\\d+");
-private static final Pattern DURATION = Pattern.compile("(-in|-age) :(\\d+)");
+  private static final Pattern DURATION = Pattern.compile("(-in|-age) :(\\d+)");
   private static final Pattern OF_LEADER =
       Pattern.compile(" (waits-for (isolation|memory)|no-worker [^ \\]]+)");
   private static final Pattern ANY_LEASE =

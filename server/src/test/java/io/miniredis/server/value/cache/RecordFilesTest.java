@@ -126,7 +126,8 @@ class RecordFilesTest {
     assertThat(host.cache.filesToErase()).isZero();
     try (var files = Files.list(directory)) {
       for (Path file : files.toList()) {
-        assertThat(Files.readString(file, StandardCharsets.ISO_8859_1)).doesNotContain("the secret");
+        assertThat(Files.readString(file, StandardCharsets.ISO_8859_1))
+            .doesNotContain("the secret");
       }
     }
     freeAllBut(0);

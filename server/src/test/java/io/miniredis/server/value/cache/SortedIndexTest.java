@@ -30,7 +30,8 @@ class SortedIndexTest {
       int list = random.nextInt(4);
       long major = list == 0 ? i : list == 1 ? -i : random.nextInt(3000);
       IndexKey key = new IndexKey(list, major, random.nextInt(2), i);
-      IndexKey found = model.ceiling(key) == null && !model.isEmpty() ? model.first() : model.ceiling(key);
+      IndexKey found =
+          model.ceiling(key) == null && !model.isEmpty() ? model.first() : model.ceiling(key);
       if (i < 40_000 && random.nextInt(5) > 0) {
         model.add(key);
         index.add(key);
