@@ -29,6 +29,7 @@ class TokenBudgetTest extends QueueTestBase {
 
   /** Leaves only tokens behind. Each has the number that its job had as its ID. */
   private void put(String queue, int first, int last) {
+    server.engine().memory().backlog().moveEverything(false); // 50 caches would not fit
     send("Q.CREATE " + queue + " RESULTS 0 LEASE 0");
     assertThat(client.send("EVAL", PUT_AND_FINISH, "1", queue, "" + first, "" + last))
         .doesNotStartWith("-");
@@ -53,7 +54,7 @@ class TokenBudgetTest extends QueueTestBase {
   @ParameterizedTest
   @ValueSource(ints = {1, 3, 50})
   void importsStayWithinTheQuarter(int queues) {
-    server.engine().memory().backlog().moveEverything(false); // 50 caches would not fit
+    
     int perQueue = BEYOND_THE_QUARTER / queues;
     for (int done = 0; done < perQueue; done += 50) {
       for (int queue = 0; queue < queues; queue++) {
