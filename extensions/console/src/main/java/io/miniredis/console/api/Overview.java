@@ -17,12 +17,12 @@ final class Overview {
               + "|(connected|blocked)_clients|used_memory|maxmemory(_policy)?|jvm_heap_limit"
               + "|loading|rdb_(last_save_time|last_bgsave_status|bgsave_in_progress|saves)"
               + "|aof_(enabled|last_write_status|rewrite_in_progress)"
-              + "|queue_disk_(jobs|bytes|limit|room)"
               + "|total_commands_processed|instantaneous_ops_per_sec|keyspace_(hits|misses)"
               + "|evicted_keys|sample_\\d+|last_stall_.*"
               + "|role|slave\\d+|slave_repl_offset|master_(host|port|link_status|repl_offset)"
               + "|cluster_enabled|replication_group_state|cmdstat_.*|latency_percentiles_usec_.*");
-  private static final Pattern KEY_COUNTS = Pattern.compile("db\\d+|rdb_changes_since_last_save");
+  private static final Pattern KEY_COUNTS =
+      Pattern.compile("db\\d+|rdb_changes_since_last_save|queue_disk_(jobs|bytes|limit|room)");
   private static final int MAX_SLOW_COMMANDS = 6;
 
   private Overview() {}
