@@ -61,8 +61,8 @@ class MetricsTest {
   void theShippedAlertsSeeAQueueInTrouble() throws Exception {
     String rules = Files.readString(Path.of("../../distribution/standalone/monitoring/alerts.yml"));
     List<MatchResult> series =
-        // A stall needs a full server: see FlowAdmissionTest.
-        Pattern.compile("(miniredis_queue_(?!stalled)\\w+)(?:\\{([^,}]+))?")
+        // A stall needs a full server: see FlowAdmissionTest. The disk's figures are of no queue.
+        Pattern.compile("(miniredis_queue_(?!stalled|disk_)\\w+)(?:\\{([^,}]+))?")
             .matcher(rules)
             .results()
             .toList();
