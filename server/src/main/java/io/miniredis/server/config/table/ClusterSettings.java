@@ -23,7 +23,7 @@ interface ClusterSettings {
    */
   Setting<List<String>> CLUSTER_NODES =
       CLUSTER
-          .row("cluster-nodes", new StringListType("lists of addresses", words -> words), List.of())
+          .row("cluster-nodes", new StringListType("lists of addresses"), List.of())
           .with(IMMUTABLE, HIDDEN, EFFECTIVE);
 
   /** A node of the running cluster that this shard joins, without slots. */

@@ -155,7 +155,7 @@ public interface MonitoringSettings {
   /** Host names under which browsers may open the console, beside localhost and IP addresses. */
   Setting<List<String>> CONSOLE_HOSTS =
       OBSERVING
-          .row("console-hosts", new StringListType("host names", List::copyOf), List.<String>of())
+          .row("console-hosts", new StringListType("host names"), List.<String>of())
           .with(IMMUTABLE, HIDDEN, EFFECTIVE);
 
   /** Addresses or networks of proxies whose X-Forwarded-For the console believes. */

@@ -8,6 +8,10 @@ public final class StringListType extends SettingType<List<String>> {
   private final String description;
   private final UnaryOperator<List<String>> rule;
 
+  public StringListType(String description) {
+    this(description, UnaryOperator.identity());
+  }
+
   public StringListType(String description, UnaryOperator<List<String>> rule) {
     this.description = description;
     this.rule = rule;

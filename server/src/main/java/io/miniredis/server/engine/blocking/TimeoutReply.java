@@ -8,9 +8,25 @@ import io.miniredis.protocol.ReplyWriter;
  */
 @FunctionalInterface
 public interface TimeoutReply {
-  TimeoutReply NIL = ReplyWriter::nil;
-  TimeoutReply NIL_ARRAY = ReplyWriter::nilArray;
-  TimeoutReply ZERO = reply -> reply.integer(0);
+  TimeoutReply NIL = Constant.NIL;
+  TimeoutReply NIL_ARRAY = Constant.NIL_ARRAY;
+  TimeoutReply ZERO = Constant.ZERO;
 
   void reply(ReplyWriter reply);
+
+  /** One class for the usual replies, since every start loads them. */
+  enum Constant implements TimeoutReply {
+    NIL,
+    NIL_ARRAY,
+    ZERO;
+
+    @Override
+    public void reply(ReplyWriter reply) {
+      switch (this) {
+        case NIL -> reply.nil();
+        case NIL_ARRAY -> reply.nilArray();
+        case ZERO -> reply.integer(0);
+      }
+    }
+  }
 }

@@ -26,7 +26,7 @@ public final class BacklogUpkeep {
   private final Shards shards;
   private final BusyScript busy;
   private final ServerConditions conditions;
-  private final MemoryBudget memory;
+
   private final BacklogLimiter limiter;
   private final DiskCache cache;
   private final Scheduler scheduler;
@@ -42,7 +42,7 @@ public final class BacklogUpkeep {
     this.shards = shards;
     this.busy = busy;
     this.conditions = conditions;
-    this.memory = memory;
+
     this.scheduler = scheduler;
     limiter = memory.backlog();
     cache = limiter.cache();
@@ -57,7 +57,7 @@ public final class BacklogUpkeep {
     boolean isReplica = conditions.has(ServerConditions.REPLICA);
     if (!busy.isOn()
         && !conditions.has(ServerConditions.LOADING)
-        && (cache.isInUse() || limiter.overflow(isReplica).surplus(memory.waitingJobs(), 0) > 0)) {
+        && (cache.isInUse() || limiter.surplus(isReplica) > 0)) {
       try {
         cache.requireIntact();
         relieve(isReplica, ticks++);
@@ -85,7 +85,7 @@ public final class BacklogUpkeep {
 
   /** Moves jobs to disk for as long as memory is short, between two keys of a load. */
   public void relieveLoad() {
-    if (limiter.overflow(true).surplus(memory.waitingJobs(), 0) > STEP_BYTES) {
+    if (limiter.surplus(true) > STEP_BYTES) {
       long freed;
       do {
         freed = relieve(true, 0);

@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  * <p>The cache shares its {@link Volume} with the log, which comes first. Where the cache would
  * take the room for the next snapshot, jobs stay in memory for as long as they fit there.
  */
-public final class BacklogLimiter {
+public final class BacklogLimiter implements DiskCache.Host {
   /** What the cache needs from the parts of the server that know files. */
   public interface Files {
     /** See {@link DiskCache.Host#directory}. */
@@ -47,9 +47,8 @@ public final class BacklogLimiter {
   private static final int TICKS_TO_RECOVER = 100;
 
   private final MemoryBudget budget;
-  private final DiskCache cache = new DiskCache(new Host());
-  private final Overflow accepted = new Rule(false);
-  private final Overflow required = new Rule(true);
+  private final DiskCache cache = new DiskCache(this);
+
   private final AtomicLong lowestRecordBytes = new AtomicLong(Long.MAX_VALUE);
   private volatile @Nullable Files files;
   private volatile long allowance;
@@ -140,7 +139,12 @@ public final class BacklogLimiter {
    *     the queue are on disk
    */
   public Overflow overflow(boolean isAccepted) {
-    return isAccepted ? required : accepted;
+    return new Rule(isAccepted);
+  }
+
+  /** The surplus of all waiting jobs together. */
+  public long surplus(boolean isAccepted) {
+    return surplus(budget.waitingJobs(), 0, isAccepted);
   }
 
   private long surplus(long movable, long uncounted, boolean isAccepted) {
@@ -248,27 +252,25 @@ public final class BacklogLimiter {
     }
   }
 
-  private final class Host implements DiskCache.Host {
-    @Override
-    public Path directory() throws IOException {
-      Files place = files;
-      if (place == null) {
-        throw new IOException("the server has no directory");
-      }
-      return place.directory();
+  @Override
+  public Path directory() throws IOException {
+    Files place = files;
+    if (place == null) {
+      throw new IOException("the server has no directory");
     }
+    return place.directory();
+  }
 
-    @Override
-    public long indexBytes() {
-      return Math.min(budget.limit() / 48, 64 << 20);
-    }
+  @Override
+  public long indexBytes() {
+    return Math.min(budget.limit() / 48, 64 << 20);
+  }
 
-    @Override
-    public void damaged(String problem) {
-      Files place = files;
-      if (place != null) {
-        place.damaged(problem);
-      }
+  @Override
+  public void damaged(String problem) {
+    Files place = files;
+    if (place != null) {
+      place.damaged(problem);
     }
   }
 }

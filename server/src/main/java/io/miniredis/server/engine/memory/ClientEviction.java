@@ -54,9 +54,10 @@ public final class ClientEviction {
    * memory settings change.
    */
   public void follow() {
-    config.follow(Settings.MAXMEMORY_CLIENTS, share -> configure());
-    config.follow(Settings.MAXMEMORY, bytes -> configure());
-    config.follow(Settings.MAXMEMORY_POLICY, policy -> configure());
+    Config.Listener<Object> changed = value -> configure();
+    config.follow(Settings.MAXMEMORY_CLIENTS, changed);
+    config.follow(Settings.MAXMEMORY, changed);
+    config.follow(Settings.MAXMEMORY_POLICY, changed);
   }
 
   /**
