@@ -222,7 +222,7 @@ class SmallVolumeTest {
     }
     assertThat(jobs).isBetween(JOBS_IN_VOLUME / 6, JOBS_IN_VOLUME / 4);
     // Each measurement of the disk moves the limit a little.
-assertThat(client.send("INFO", "persistence")).containsPattern("queue_disk_room:\\d{1,6}\\s");
+    assertThat(client.send("INFO", "persistence")).containsPattern("queue_disk_room:\\d{1,6}\\s");
     String fail =
         "local id = redis.call('Q.GET', KEYS[1], 'NOWAIT')[1][2]"
             + " return redis.call('Q.FAIL', KEYS[1], id, 'DELAY', 0)";

@@ -54,7 +54,7 @@ class TokenBudgetTest extends QueueTestBase {
   @ParameterizedTest
   @ValueSource(ints = {1, 3, 50})
   void importsStayWithinTheQuarter(int queues) {
-    
+
     int perQueue = BEYOND_THE_QUARTER / queues;
     for (int done = 0; done < perQueue; done += 50) {
       for (int queue = 0; queue < queues; queue++) {
