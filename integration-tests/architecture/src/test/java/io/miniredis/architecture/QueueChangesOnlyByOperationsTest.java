@@ -29,16 +29,16 @@ class QueueChangesOnlyByOperationsTest {
   void otherPublicMethodsChangeOnlyWhatAServerKeepsForItself() {
     Set<String> mutators = new TreeSet<>();
     for (JavaClass type : ArchitectureTest.ALL_MODULES) {
-      if (type.getPackageName().equals(VALUES)
-          && type.getModifiers().contains(JavaModifier.PUBLIC)
-          && !type.getName().matches(OPERATIONS)) {
+      if (isOfValues(type) && !type.getName().matches(OPERATIONS)) {
         for (JavaMethod method : type.getMethods()) {
-          if (method.getModifiers().contains(JavaModifier.PUBLIC)
-              && !method.getModifiers().contains(JavaModifier.BRIDGE)
-              && setsAField(method, new HashSet<>())) {
+          if (isOffered(method) && setsAField(method, new HashSet<>())) {
             mutators.add(type.getSimpleName() + "." + method.getName());
           }
         }
+        type.getFieldAccessesToSelf().stream()
+            .filter(access -> access.getAccessType() == JavaFieldAccess.AccessType.SET)
+            .filter(access -> !isOfValues(access.getOriginOwner()))
+            .forEach(access -> mutators.add(type.getSimpleName() + "." + access.getName()));
       }
     }
 
@@ -78,7 +78,7 @@ class QueueChangesOnlyByOperationsTest {
   @Test
   void onlyJobLifecycleSetsTheFieldsOfAJob() {
     Set<String> writers = new TreeSet<>();
-    for (String job : new String[] {".QueueJob", ".QueueJob$Prioritized"}) {
+    for (String job : new String[] {".jobs.QueueJob", ".jobs.QueueJob$Prioritized"}) {
       ArchitectureTest.ALL_MODULES.get(VALUES + job).getFields().stream()
           .filter(field -> !field.getName().equals("place")) // in the heap of a priority queue
           .flatMap(field -> field.getAccessesToSelf().stream())
@@ -90,8 +90,23 @@ class QueueChangesOnlyByOperationsTest {
     assertThat(writers).containsExactly("JobLifecycle");
   }
 
+  private static boolean isOfValues(JavaClass type) {
+    return type.getPackageName().startsWith(VALUES);
+  }
+
+  /** What a subpackage has made public for the others counts once code outside them uses it. */
+  private static boolean isOffered(JavaMethod method) {
+    JavaClass owner = method.getOwner();
+    if (!owner.getPackageName().equals(VALUES)) {
+      return method.getAccessesToSelf().stream().anyMatch(use -> !isOfValues(use.getOriginOwner()));
+    }
+    return owner.getModifiers().contains(JavaModifier.PUBLIC)
+        && method.getModifiers().contains(JavaModifier.PUBLIC)
+        && !method.getModifiers().contains(JavaModifier.BRIDGE);
+  }
+
   private static boolean setsAField(JavaCodeUnit code, Set<JavaCodeUnit> seen) {
-    if (!code.getOwner().getPackageName().equals(VALUES)
+    if (!isOfValues(code.getOwner())
         || code.getOwner().getName().matches(TOOLS)
         || !seen.add(code)) {
       return false;

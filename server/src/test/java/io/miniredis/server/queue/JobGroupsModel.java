@@ -1,7 +1,7 @@
 package io.miniredis.server.queue;
 
-import io.miniredis.server.queue.value.JobState;
-import io.miniredis.server.queue.value.QueueOrder;
+import io.miniredis.server.queue.value.jobs.JobState;
+import io.miniredis.server.queue.value.options.QueueOrder;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;

@@ -6,7 +6,7 @@ import io.miniredis.server.engine.blocking.BlockedClient;
 import io.miniredis.server.engine.client.QueuedCommand;
 import io.miniredis.server.engine.client.Session;
 import io.miniredis.server.engine.spec.CommandError;
-import io.miniredis.server.queue.value.QueueConsumer;
+import io.miniredis.server.queue.value.jobs.QueueConsumer;
 import io.miniredis.server.value.bytes.Slice;
 
 /**

@@ -3,7 +3,7 @@ package io.miniredis.server.queue.command;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.queue.command.QGatherOptions.Section;
-import io.miniredis.server.queue.value.JobChildren;
+import io.miniredis.server.queue.value.steps.JobChildren;
 import io.miniredis.server.value.bytes.Slice;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;

@@ -1,11 +1,11 @@
 package io.miniredis.server.queue.command;
 
 import io.miniredis.server.engine.Call;
-import io.miniredis.server.queue.value.DeferredGather;
 import io.miniredis.server.queue.value.QueueEvents;
-import io.miniredis.server.queue.value.QueueJob;
 import io.miniredis.server.queue.value.QueueOperations;
 import io.miniredis.server.queue.value.QueueValue;
+import io.miniredis.server.queue.value.jobs.QueueJob;
+import io.miniredis.server.queue.value.steps.DeferredGather;
 import org.jspecify.annotations.Nullable;
 
 /**

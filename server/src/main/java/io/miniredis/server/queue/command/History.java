@@ -1,15 +1,15 @@
 package io.miniredis.server.queue.command;
 
-import static io.miniredis.server.queue.value.JobHistory.TOKENS_PER_CHECK;
+import static io.miniredis.server.queue.value.history.JobHistory.TOKENS_PER_CHECK;
 
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.memory.MemoryPurpose;
 import io.miniredis.server.engine.spec.FeatureVersion;
-import io.miniredis.server.queue.value.JobHistory;
-import io.miniredis.server.queue.value.JobOutcome;
-import io.miniredis.server.queue.value.QueueJob;
 import io.miniredis.server.queue.value.QueueOperations;
 import io.miniredis.server.queue.value.QueueValue;
+import io.miniredis.server.queue.value.history.JobHistory;
+import io.miniredis.server.queue.value.jobs.JobOutcome;
+import io.miniredis.server.queue.value.jobs.QueueJob;
 import io.miniredis.server.value.bytes.Slice;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -2,9 +2,9 @@ package io.miniredis.server.queue.command;
 
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.spec.CommandError;
-import io.miniredis.server.queue.value.JobOrigin;
-import io.miniredis.server.queue.value.QueueJob;
 import io.miniredis.server.queue.value.QueueValue;
+import io.miniredis.server.queue.value.jobs.JobOrigin;
+import io.miniredis.server.queue.value.jobs.QueueJob;
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.bytes.Xxh3;
 import java.util.HexFormat;

@@ -1,10 +1,10 @@
 package io.miniredis.server.queue.command;
 
 import io.miniredis.server.engine.Call;
-import io.miniredis.server.queue.value.DeferredGather;
-import io.miniredis.server.queue.value.JobFlow;
 import io.miniredis.server.queue.value.QueueValue;
 import io.miniredis.server.queue.value.RepeatingJob;
+import io.miniredis.server.queue.value.jobs.JobFlow;
+import io.miniredis.server.queue.value.steps.DeferredGather;
 import io.miniredis.server.value.bytes.Slice;
 import org.jspecify.annotations.Nullable;
 

@@ -2,9 +2,9 @@ package io.miniredis.server.queue.command;
 
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.spec.CommandError;
-import io.miniredis.server.queue.value.QueueJob;
 import io.miniredis.server.queue.value.QueueOperations;
 import io.miniredis.server.queue.value.QueueValue;
+import io.miniredis.server.queue.value.jobs.QueueJob;
 import io.miniredis.server.value.bytes.Slice;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;

@@ -9,9 +9,9 @@ import io.miniredis.server.engine.spec.KeySpec;
 import io.miniredis.server.queue.value.CommandOperations;
 import io.miniredis.server.queue.value.QueueEvents;
 import io.miniredis.server.queue.value.QueueOperations;
-import io.miniredis.server.queue.value.QueueOption;
-import io.miniredis.server.queue.value.QueueOptions;
 import io.miniredis.server.queue.value.QueueValue;
+import io.miniredis.server.queue.value.options.QueueOption;
+import io.miniredis.server.queue.value.options.QueueOptions;
 
 /**
  * Changes the named options of a queue, if any, and replies OK.

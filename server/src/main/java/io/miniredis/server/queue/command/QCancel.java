@@ -3,12 +3,12 @@ package io.miniredis.server.queue.command;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.Command;
 import io.miniredis.server.engine.spec.CommandSpec;
-import io.miniredis.server.queue.value.JobOutcome;
 import io.miniredis.server.queue.value.QueueEvents;
-import io.miniredis.server.queue.value.QueueJob;
 import io.miniredis.server.queue.value.QueueOperations;
 import io.miniredis.server.queue.value.QueueValue;
 import io.miniredis.server.queue.value.ResultWaiters;
+import io.miniredis.server.queue.value.jobs.JobOutcome;
+import io.miniredis.server.queue.value.jobs.QueueJob;
 
 /**
  * Removes jobs in any state, and replies with their number. Their ids are free again, also in a

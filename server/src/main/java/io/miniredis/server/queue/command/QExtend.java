@@ -4,9 +4,9 @@ import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.Command;
 import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.queue.value.QueueEvents;
-import io.miniredis.server.queue.value.QueueJob;
 import io.miniredis.server.queue.value.QueueOperations;
 import io.miniredis.server.queue.value.QueueValue;
+import io.miniredis.server.queue.value.jobs.QueueJob;
 
 /**
  * Sets the remaining lease of a job in milliseconds, and replies with it. DELIVERY requires that

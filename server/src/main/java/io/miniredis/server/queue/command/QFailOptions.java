@@ -3,7 +3,7 @@ package io.miniredis.server.queue.command;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.OptionReader;
-import io.miniredis.server.queue.value.JobStep;
+import io.miniredis.server.queue.value.steps.JobStep;
 
 /** The options of Q.FAIL. */
 final class QFailOptions {

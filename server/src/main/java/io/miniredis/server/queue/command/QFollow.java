@@ -6,9 +6,9 @@ import io.miniredis.server.engine.Command;
 import io.miniredis.server.engine.blocking.TimeoutReply;
 import io.miniredis.server.engine.spec.CommandFlag;
 import io.miniredis.server.engine.spec.CommandSpec;
-import io.miniredis.server.queue.value.JobState;
-import io.miniredis.server.queue.value.QueueJob;
 import io.miniredis.server.queue.value.QueueValue;
+import io.miniredis.server.queue.value.jobs.JobState;
+import io.miniredis.server.queue.value.jobs.QueueJob;
 
 /**
  * Blocks until a job has another number of progress reports than the client has seen, or is dead or

@@ -18,14 +18,14 @@ import io.miniredis.server.engine.spec.CommandFlag;
 import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.engine.spec.KeySpec;
 import io.miniredis.server.queue.value.Delivery;
-import io.miniredis.server.queue.value.JobGroup;
-import io.miniredis.server.queue.value.JobIsolation;
-import io.miniredis.server.queue.value.JobState;
 import io.miniredis.server.queue.value.QueueEvents;
-import io.miniredis.server.queue.value.QueueJob;
 import io.miniredis.server.queue.value.QueueOperations;
 import io.miniredis.server.queue.value.QueueValue;
 import io.miniredis.server.queue.value.ResultWaiters;
+import io.miniredis.server.queue.value.jobs.JobGroup;
+import io.miniredis.server.queue.value.jobs.JobIsolation;
+import io.miniredis.server.queue.value.jobs.JobState;
+import io.miniredis.server.queue.value.jobs.QueueJob;
 import io.miniredis.server.value.bytes.Slice;
 import org.jspecify.annotations.Nullable;
 

@@ -3,8 +3,8 @@ package io.miniredis.server.queue.command;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.Command;
 import io.miniredis.server.engine.spec.CommandSpec;
-import io.miniredis.server.queue.value.QueueJob;
 import io.miniredis.server.queue.value.QueueValue;
+import io.miniredis.server.queue.value.jobs.QueueJob;
 
 /**
  * Replies with a map that describes a job: id, state (ready, delayed, leased, suspended, dead),

@@ -3,9 +3,9 @@ package io.miniredis.server.queue.command;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.Command;
 import io.miniredis.server.engine.spec.CommandSpec;
-import io.miniredis.server.queue.value.JobGroup;
-import io.miniredis.server.queue.value.JobState;
 import io.miniredis.server.queue.value.QueueValue;
+import io.miniredis.server.queue.value.jobs.JobGroup;
+import io.miniredis.server.queue.value.jobs.JobState;
 import io.miniredis.server.value.bytes.Slice;
 
 /**

@@ -7,8 +7,8 @@ import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.CommandFlag;
 import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.queue.value.QueueEvents;
-import io.miniredis.server.queue.value.QueueJob;
 import io.miniredis.server.queue.value.QueueValue;
+import io.miniredis.server.queue.value.jobs.QueueJob;
 import io.miniredis.server.value.bytes.Slice;
 import java.nio.ByteBuffer;
 

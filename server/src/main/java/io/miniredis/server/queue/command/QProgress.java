@@ -5,13 +5,13 @@ import io.miniredis.server.engine.Command;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.engine.spec.OptionReader;
-import io.miniredis.server.queue.value.JobProgress;
-import io.miniredis.server.queue.value.JobState;
 import io.miniredis.server.queue.value.QueueEvents;
-import io.miniredis.server.queue.value.QueueJob;
 import io.miniredis.server.queue.value.QueueOperations;
 import io.miniredis.server.queue.value.QueueValue;
 import io.miniredis.server.queue.value.ResultWaiters;
+import io.miniredis.server.queue.value.jobs.JobProgress;
+import io.miniredis.server.queue.value.jobs.JobState;
+import io.miniredis.server.queue.value.jobs.QueueJob;
 import io.miniredis.server.value.bytes.Slice;
 
 /**

@@ -6,10 +6,10 @@ import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.engine.spec.FeatureVersion;
 import io.miniredis.server.engine.spec.OptionReader;
 import io.miniredis.server.queue.value.CommandOperations;
-import io.miniredis.server.queue.value.JobState;
 import io.miniredis.server.queue.value.QueueEvents;
 import io.miniredis.server.queue.value.QueueOperations;
 import io.miniredis.server.queue.value.QueueValue;
+import io.miniredis.server.queue.value.jobs.JobState;
 import io.miniredis.server.value.bytes.Slice;
 
 /**

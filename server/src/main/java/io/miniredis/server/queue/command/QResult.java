@@ -8,10 +8,10 @@ import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.CommandFlag;
 import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.engine.spec.StableErrors;
-import io.miniredis.server.queue.value.FinishedJob;
-import io.miniredis.server.queue.value.JobState;
-import io.miniredis.server.queue.value.QueueJob;
 import io.miniredis.server.queue.value.QueueValue;
+import io.miniredis.server.queue.value.history.FinishedJob;
+import io.miniredis.server.queue.value.jobs.JobState;
+import io.miniredis.server.queue.value.jobs.QueueJob;
 import io.miniredis.server.value.bytes.Slice;
 
 /**

@@ -4,8 +4,8 @@ import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.FeatureVersion;
 import io.miniredis.server.engine.spec.OptionReader;
-import io.miniredis.server.queue.value.JobOrigin;
-import io.miniredis.server.queue.value.QueueJob;
+import io.miniredis.server.queue.value.jobs.JobOrigin;
+import io.miniredis.server.queue.value.jobs.QueueJob;
 import io.miniredis.server.value.bytes.Slice;
 import org.jspecify.annotations.Nullable;
 

@@ -3,12 +3,12 @@ package io.miniredis.server.queue.command;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.Command;
 import io.miniredis.server.engine.spec.CommandSpec;
-import io.miniredis.server.queue.value.JobState;
-import io.miniredis.server.queue.value.JobStep;
 import io.miniredis.server.queue.value.QueueEvents;
-import io.miniredis.server.queue.value.QueueJob;
 import io.miniredis.server.queue.value.QueueOperations;
 import io.miniredis.server.queue.value.QueueValue;
+import io.miniredis.server.queue.value.jobs.JobState;
+import io.miniredis.server.queue.value.jobs.QueueJob;
+import io.miniredis.server.queue.value.steps.JobStep;
 
 /**
  * Suspends a leased job for some milliseconds, once for each name. Replies with {@code suspended},

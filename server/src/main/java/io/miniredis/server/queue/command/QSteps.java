@@ -6,11 +6,11 @@ import io.miniredis.server.engine.Command;
 import io.miniredis.server.engine.clock.MonotonicMillis;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.CommandSpec;
-import io.miniredis.server.queue.value.FinishedJob;
-import io.miniredis.server.queue.value.JobChildren;
-import io.miniredis.server.queue.value.JobStep;
-import io.miniredis.server.queue.value.QueueJob;
 import io.miniredis.server.queue.value.QueueValue;
+import io.miniredis.server.queue.value.history.FinishedJob;
+import io.miniredis.server.queue.value.jobs.QueueJob;
+import io.miniredis.server.queue.value.steps.JobChildren;
+import io.miniredis.server.queue.value.steps.JobStep;
 import io.miniredis.server.value.bytes.Slice;
 
 /**

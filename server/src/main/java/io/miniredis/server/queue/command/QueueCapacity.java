@@ -4,10 +4,10 @@ import io.miniredis.server.engine.Blocking;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.blocking.TimeoutReply;
 import io.miniredis.server.engine.spec.CommandError;
-import io.miniredis.server.queue.value.JobGroup;
-import io.miniredis.server.queue.value.QueueConsumer;
-import io.miniredis.server.queue.value.QueueJob;
 import io.miniredis.server.queue.value.QueueValue;
+import io.miniredis.server.queue.value.jobs.JobGroup;
+import io.miniredis.server.queue.value.jobs.QueueConsumer;
+import io.miniredis.server.queue.value.jobs.QueueJob;
 import io.miniredis.server.value.bytes.Slice;
 import org.jspecify.annotations.Nullable;
 

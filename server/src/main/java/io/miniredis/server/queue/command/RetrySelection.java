@@ -4,11 +4,11 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.queue.value.GroupOrder;
-import io.miniredis.server.queue.value.JobGroup;
-import io.miniredis.server.queue.value.JobState;
 import io.miniredis.server.queue.value.LetterWalk;
-import io.miniredis.server.queue.value.QueueJob;
 import io.miniredis.server.queue.value.QueueValue;
+import io.miniredis.server.queue.value.jobs.JobGroup;
+import io.miniredis.server.queue.value.jobs.JobState;
+import io.miniredis.server.queue.value.jobs.QueueJob;
 import io.miniredis.server.value.bytes.Slice;
 import java.util.ArrayList;
 import java.util.Comparator;

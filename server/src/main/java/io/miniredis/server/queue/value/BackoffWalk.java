@@ -1,5 +1,11 @@
 package io.miniredis.server.queue.value;
 
+import io.miniredis.server.queue.value.jobs.ColdGroup;
+import io.miniredis.server.queue.value.jobs.ColdJobs;
+import io.miniredis.server.queue.value.jobs.ColdRecord;
+import io.miniredis.server.queue.value.jobs.DelayedJobs;
+import io.miniredis.server.queue.value.jobs.JobGroup;
+import io.miniredis.server.queue.value.jobs.QueueJob;
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.cache.IndexKey;
 import java.util.ArrayDeque;

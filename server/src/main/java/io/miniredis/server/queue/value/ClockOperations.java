@@ -6,6 +6,7 @@ import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.clock.ClockOffset;
 import io.miniredis.server.engine.spec.FeatureVersion;
 import io.miniredis.server.queue.value.OperationReader.Jobs;
+import io.miniredis.server.queue.value.jobs.QueueJob;
 
 /**
  * The operations of {@link FeatureVersion#CLOCK_STEPS}, which {@link QueueOperations} registers.

@@ -1,5 +1,14 @@
 package io.miniredis.server.queue.value;
 
+import io.miniredis.server.queue.value.history.JobHistory;
+import io.miniredis.server.queue.value.jobs.ColdGroup;
+import io.miniredis.server.queue.value.jobs.ColdJobs;
+import io.miniredis.server.queue.value.jobs.ColdOrder;
+import io.miniredis.server.queue.value.jobs.JobGroup;
+import io.miniredis.server.queue.value.jobs.JobMembership;
+import io.miniredis.server.queue.value.jobs.JobState;
+import io.miniredis.server.queue.value.jobs.QueueJob;
+import io.miniredis.server.queue.value.jobs.QueueJobs;
 import io.miniredis.server.value.cache.IndexKey;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

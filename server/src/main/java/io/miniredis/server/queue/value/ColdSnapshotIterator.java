@@ -1,5 +1,10 @@
 package io.miniredis.server.queue.value;
 
+import io.miniredis.server.queue.value.format.SpooledOutput;
+import io.miniredis.server.queue.value.jobs.ColdJobs;
+import io.miniredis.server.queue.value.jobs.ColdRecord;
+import io.miniredis.server.queue.value.jobs.JobGroup;
+import io.miniredis.server.queue.value.jobs.QueueVisitor;
 import io.miniredis.server.value.cache.CacheArea;
 import io.miniredis.server.value.cache.CachedRecord;
 import io.miniredis.server.value.cache.DiskCache;

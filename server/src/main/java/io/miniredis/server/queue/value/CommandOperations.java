@@ -2,6 +2,10 @@ package io.miniredis.server.queue.value;
 
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.changelog.Effects;
+import io.miniredis.server.queue.value.jobs.JobOrigin;
+import io.miniredis.server.queue.value.jobs.JobState;
+import io.miniredis.server.queue.value.jobs.QueueJob;
+import io.miniredis.server.queue.value.options.QueueOptions;
 import io.miniredis.server.value.bytes.Slice;
 import java.util.Objects;
 import java.util.function.Predicate;

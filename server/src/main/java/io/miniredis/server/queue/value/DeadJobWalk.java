@@ -1,5 +1,10 @@
 package io.miniredis.server.queue.value;
 
+import io.miniredis.server.queue.value.jobs.ColdJobs;
+import io.miniredis.server.queue.value.jobs.ColdList;
+import io.miniredis.server.queue.value.jobs.JobState;
+import io.miniredis.server.queue.value.jobs.QueueJob;
+import io.miniredis.server.queue.value.jobs.QueueNode;
 import io.miniredis.server.value.cache.IndexKey;
 import org.jspecify.annotations.Nullable;
 

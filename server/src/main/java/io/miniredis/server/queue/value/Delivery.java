@@ -1,6 +1,9 @@
 package io.miniredis.server.queue.value;
 
 import io.miniredis.server.engine.Call;
+import io.miniredis.server.queue.value.jobs.JobOutcome;
+import io.miniredis.server.queue.value.jobs.QueueConsumer;
+import io.miniredis.server.queue.value.jobs.QueueJob;
 import io.miniredis.server.value.bytes.Slice;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;

@@ -6,6 +6,10 @@ import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.spec.FeatureVersion;
 import io.miniredis.server.engine.spec.KeyspaceEvent;
 import io.miniredis.server.queue.value.OperationReader.Jobs;
+import io.miniredis.server.queue.value.history.JobHistory;
+import io.miniredis.server.queue.value.history.RecentIds;
+import io.miniredis.server.queue.value.jobs.JobAttribute;
+import io.miniredis.server.queue.value.jobs.QueueJob;
 import io.miniredis.server.value.bytes.Slice;
 import java.util.function.Function;
 

@@ -1,5 +1,15 @@
 package io.miniredis.server.queue.value;
 
+import io.miniredis.server.queue.value.jobs.ColdGroup;
+import io.miniredis.server.queue.value.jobs.DelayedJobs;
+import io.miniredis.server.queue.value.jobs.JobGroup;
+import io.miniredis.server.queue.value.jobs.JobOrigin;
+import io.miniredis.server.queue.value.jobs.JobPager;
+import io.miniredis.server.queue.value.jobs.JobState;
+import io.miniredis.server.queue.value.jobs.QueueJob;
+import io.miniredis.server.queue.value.jobs.QueueJobs;
+import io.miniredis.server.queue.value.options.QueueOptions;
+import io.miniredis.server.queue.value.options.QueueOrder;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -1,5 +1,12 @@
 package io.miniredis.server.queue.value;
 
+import io.miniredis.server.queue.value.jobs.JobGroup;
+import io.miniredis.server.queue.value.jobs.JobIndex;
+import io.miniredis.server.queue.value.jobs.JobOutcome;
+import io.miniredis.server.queue.value.jobs.JobPager;
+import io.miniredis.server.queue.value.jobs.JobState;
+import io.miniredis.server.queue.value.jobs.QueueJob;
+import io.miniredis.server.queue.value.jobs.QueueJobs;
 import io.miniredis.server.value.bytes.Slice;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,5 +1,7 @@
 package io.miniredis.server.queue.value;
 
+import io.miniredis.server.queue.value.jobs.QueueJob;
+import io.miniredis.server.queue.value.jobs.QueueJobs;
 import org.jspecify.annotations.Nullable;
 
 /**

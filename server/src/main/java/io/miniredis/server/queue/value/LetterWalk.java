@@ -1,5 +1,8 @@
 package io.miniredis.server.queue.value;
 
+import io.miniredis.server.queue.value.jobs.DeadLetter;
+import io.miniredis.server.queue.value.jobs.LetterIndex;
+import io.miniredis.server.queue.value.jobs.QueueJob;
 import org.jspecify.annotations.Nullable;
 
 /**

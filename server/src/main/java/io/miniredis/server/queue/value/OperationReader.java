@@ -2,6 +2,8 @@ package io.miniredis.server.queue.value;
 
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.spec.CommandError;
+import io.miniredis.server.queue.value.jobs.JobState;
+import io.miniredis.server.queue.value.jobs.QueueJob;
 import io.miniredis.server.value.bytes.Slice;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,6 +2,7 @@ package io.miniredis.server.queue.value;
 
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.changelog.Effects;
+import io.miniredis.server.queue.value.jobs.QueueJob;
 import io.miniredis.server.value.bytes.Slice;
 import java.util.List;
 import java.util.Objects;

@@ -1,5 +1,18 @@
 package io.miniredis.server.queue.value;
 
+import io.miniredis.server.queue.value.jobs.ColdJobs;
+import io.miniredis.server.queue.value.jobs.DelayedJobs;
+import io.miniredis.server.queue.value.jobs.JobAttribute;
+import io.miniredis.server.queue.value.jobs.JobLifecycle;
+import io.miniredis.server.queue.value.jobs.JobOutcome;
+import io.miniredis.server.queue.value.jobs.JobState;
+import io.miniredis.server.queue.value.jobs.QueueEntry;
+import io.miniredis.server.queue.value.jobs.QueueJob;
+import io.miniredis.server.queue.value.jobs.QueueJobs;
+import io.miniredis.server.queue.value.jobs.QueueStats;
+import io.miniredis.server.queue.value.jobs.QueueVisitor;
+import io.miniredis.server.queue.value.jobs.RepeatSchedule;
+import io.miniredis.server.queue.value.options.QueueOptions;
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.cache.Overflow;
 import io.miniredis.server.value.table.PackedRecord;

@@ -1,6 +1,15 @@
 package io.miniredis.server.queue.value;
 
 import io.miniredis.server.queue.cron.CronExpression;
+import io.miniredis.server.queue.value.format.QueueFormat;
+import io.miniredis.server.queue.value.jobs.JobAttribute;
+import io.miniredis.server.queue.value.jobs.JobState;
+import io.miniredis.server.queue.value.jobs.QueueEntry;
+import io.miniredis.server.queue.value.jobs.QueueJob;
+import io.miniredis.server.queue.value.jobs.QueueStats;
+import io.miniredis.server.queue.value.jobs.RepeatSchedule;
+import io.miniredis.server.queue.value.options.QueueOption;
+import io.miniredis.server.queue.value.options.QueueOptions;
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.module.ModuleInput;
 import java.io.IOException;

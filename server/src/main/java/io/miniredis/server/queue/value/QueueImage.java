@@ -1,5 +1,17 @@
 package io.miniredis.server.queue.value;
 
+import io.miniredis.server.queue.value.format.QueueEncoder;
+import io.miniredis.server.queue.value.format.QueueHasher;
+import io.miniredis.server.queue.value.format.SpooledOutput;
+import io.miniredis.server.queue.value.jobs.JobAttribute;
+import io.miniredis.server.queue.value.jobs.JobDetails;
+import io.miniredis.server.queue.value.jobs.JobGroups;
+import io.miniredis.server.queue.value.jobs.JobPager;
+import io.miniredis.server.queue.value.jobs.JobState;
+import io.miniredis.server.queue.value.jobs.QueueConsumer;
+import io.miniredis.server.queue.value.jobs.QueueJob;
+import io.miniredis.server.queue.value.jobs.QueueJobs;
+import io.miniredis.server.queue.value.jobs.QueueVisitor;
 import io.miniredis.server.value.TimeShift;
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.cache.CacheArea;

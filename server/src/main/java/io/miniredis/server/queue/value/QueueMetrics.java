@@ -1,5 +1,11 @@
 package io.miniredis.server.queue.value;
 
+import io.miniredis.server.queue.value.jobs.FlowIndex;
+import io.miniredis.server.queue.value.jobs.JobGroup;
+import io.miniredis.server.queue.value.jobs.JobGroups;
+import io.miniredis.server.queue.value.jobs.JobState;
+import io.miniredis.server.queue.value.jobs.MemoryStall;
+import io.miniredis.server.queue.value.jobs.QueueStats;
 import io.miniredis.server.value.PinnedValue;
 import io.miniredis.server.value.bytes.Slice;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.miniredis.server.queue.value;
 
+import io.miniredis.server.queue.value.jobs.QueueVisitor;
 import io.miniredis.server.value.table.CopyOnWriteMark;
 import io.miniredis.server.value.table.SnapshotIterator;
 import io.miniredis.server.value.table.TableSnapshotIterator;

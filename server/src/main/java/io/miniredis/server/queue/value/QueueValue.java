@@ -1,6 +1,37 @@
 package io.miniredis.server.queue.value;
 
 import io.miniredis.server.engine.spec.FeatureVersion;
+import io.miniredis.server.queue.value.format.QueueFormat;
+import io.miniredis.server.queue.value.history.FinishedJob;
+import io.miniredis.server.queue.value.history.JobHistory;
+import io.miniredis.server.queue.value.history.RevokedLeases;
+import io.miniredis.server.queue.value.jobs.DeadLetter;
+import io.miniredis.server.queue.value.jobs.FlowIndex;
+import io.miniredis.server.queue.value.jobs.GroupHold;
+import io.miniredis.server.queue.value.jobs.GuardedJobs;
+import io.miniredis.server.queue.value.jobs.JobAttempt;
+import io.miniredis.server.queue.value.jobs.JobAttribute;
+import io.miniredis.server.queue.value.jobs.JobGroup;
+import io.miniredis.server.queue.value.jobs.JobGroups;
+import io.miniredis.server.queue.value.jobs.JobIsolation;
+import io.miniredis.server.queue.value.jobs.JobLifecycle;
+import io.miniredis.server.queue.value.jobs.JobOrigin;
+import io.miniredis.server.queue.value.jobs.JobOutcome;
+import io.miniredis.server.queue.value.jobs.JobPager;
+import io.miniredis.server.queue.value.jobs.JobState;
+import io.miniredis.server.queue.value.jobs.LetterIndex;
+import io.miniredis.server.queue.value.jobs.QueueConsumer;
+import io.miniredis.server.queue.value.jobs.QueueEntry;
+import io.miniredis.server.queue.value.jobs.QueueFlows;
+import io.miniredis.server.queue.value.jobs.QueueJob;
+import io.miniredis.server.queue.value.jobs.QueueJobs;
+import io.miniredis.server.queue.value.jobs.QueueNode;
+import io.miniredis.server.queue.value.jobs.QueueStats;
+import io.miniredis.server.queue.value.jobs.QueueVisitor;
+import io.miniredis.server.queue.value.jobs.WaitReason;
+import io.miniredis.server.queue.value.options.JobLimits;
+import io.miniredis.server.queue.value.options.QueueOption;
+import io.miniredis.server.queue.value.options.QueueOptions;
 import io.miniredis.server.value.PinnedValue;
 import io.miniredis.server.value.TimeShift;
 import io.miniredis.server.value.Value;
@@ -763,7 +794,7 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
   }
 
   /**
-   * Ends the gap between two deliveries of {@link SuspectJobs} if it has elapsed, and returns
+   * Ends the gap between two deliveries of {@code SuspectJobs} if it has elapsed, and returns
    * whether it has.
    */
   public boolean endSpacing(long now) {
@@ -1155,7 +1186,7 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
   }
 
   /**
-   * Counts a failed delivery. If the cause is an expired lease, the job becomes one of the {@link
+   * Counts a failed delivery. If the cause is an expired lease, the job becomes one of the {@code
    * SuspectJobs}.
    */
   void fail(QueueJob job, boolean leaseEnded) {

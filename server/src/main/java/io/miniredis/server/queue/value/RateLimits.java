@@ -1,5 +1,13 @@
 package io.miniredis.server.queue.value;
 
+import io.miniredis.server.queue.value.history.RecentIds;
+import io.miniredis.server.queue.value.jobs.JobGroup;
+import io.miniredis.server.queue.value.jobs.QueueEntry;
+import io.miniredis.server.queue.value.jobs.QueueJob;
+import io.miniredis.server.queue.value.jobs.QueueNode;
+import io.miniredis.server.queue.value.jobs.QueueVisitor;
+import io.miniredis.server.queue.value.options.QueueOption;
+import io.miniredis.server.queue.value.options.QueueOptions;
 import io.miniredis.server.value.bytes.ByteArrayViews;
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.table.TableSnapshotIterator;

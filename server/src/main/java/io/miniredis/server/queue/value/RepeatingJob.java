@@ -1,5 +1,10 @@
 package io.miniredis.server.queue.value;
 
+import io.miniredis.server.queue.value.jobs.JobState;
+import io.miniredis.server.queue.value.jobs.QueueJob;
+import io.miniredis.server.queue.value.jobs.QueueJobs;
+import io.miniredis.server.queue.value.jobs.QueueNode;
+import io.miniredis.server.queue.value.jobs.RepeatSchedule;
 import io.miniredis.server.value.HeapSize;
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.table.PackedRecord;

@@ -1,6 +1,11 @@
 package io.miniredis.server.queue.value;
 
 import io.miniredis.server.engine.spec.FeatureVersion;
+import io.miniredis.server.queue.value.jobs.QueueEntry;
+import io.miniredis.server.queue.value.jobs.QueueJob;
+import io.miniredis.server.queue.value.jobs.QueueJobs;
+import io.miniredis.server.queue.value.jobs.QueueVisitor;
+import io.miniredis.server.queue.value.jobs.RepeatSchedule;
 import io.miniredis.server.value.bytes.Hashing;
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.table.RecordTable;

@@ -1,6 +1,7 @@
 package io.miniredis.server.queue.value;
 
 import io.miniredis.server.engine.Call;
+import io.miniredis.server.queue.value.jobs.QueueJob;
 
 /** The clients that are blocked on one job, in Q.RESULT or Q.FOLLOW. */
 public final class ResultWaiters {

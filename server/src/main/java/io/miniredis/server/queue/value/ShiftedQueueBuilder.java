@@ -1,6 +1,13 @@
 package io.miniredis.server.queue.value;
 
 import io.miniredis.server.queue.cron.CronExpression;
+import io.miniredis.server.queue.value.jobs.JobAttribute;
+import io.miniredis.server.queue.value.jobs.QueueEntry;
+import io.miniredis.server.queue.value.jobs.QueueJob;
+import io.miniredis.server.queue.value.jobs.QueueJobs;
+import io.miniredis.server.queue.value.jobs.QueueVisitor;
+import io.miniredis.server.queue.value.jobs.RepeatSchedule;
+import io.miniredis.server.queue.value.options.QueueOptions;
 import io.miniredis.server.value.TimeShift;
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.cache.Overflow;

@@ -2,6 +2,14 @@ package io.miniredis.server.queue.value;
 
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.queue.value.OperationReader.Jobs;
+import io.miniredis.server.queue.value.jobs.JobState;
+import io.miniredis.server.queue.value.jobs.QueueJob;
+import io.miniredis.server.queue.value.options.QueueOptions;
+import io.miniredis.server.queue.value.steps.ChildOutcome;
+import io.miniredis.server.queue.value.steps.DeferredGather;
+import io.miniredis.server.queue.value.steps.JobChildren;
+import io.miniredis.server.queue.value.steps.JobParent;
+import io.miniredis.server.queue.value.steps.JobStep;
 import io.miniredis.server.value.bytes.Slice;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashSet;

@@ -1,6 +1,6 @@
 /**
- * Job queues: their data structures, file format and digest, and the operations that change them.
- * Only the operations know the engine.
+ * Job queues, and the operations that change them. Their parts are in the subpackages. Only the
+ * operations know the engine.
  */
 @NullMarked
 package io.miniredis.server.queue.value;

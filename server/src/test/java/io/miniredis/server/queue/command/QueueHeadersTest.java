@@ -2,7 +2,7 @@ package io.miniredis.server.queue.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.miniredis.server.queue.value.JobHeaders;
+import io.miniredis.server.queue.value.jobs.JobHeaders;
 import io.miniredis.testkit.TestClient;
 import java.util.ArrayList;
 import java.util.Collections;

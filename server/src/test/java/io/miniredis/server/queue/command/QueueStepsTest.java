@@ -2,7 +2,7 @@ package io.miniredis.server.queue.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.miniredis.server.queue.value.JobFlow;
+import io.miniredis.server.queue.value.jobs.JobFlow;
 import io.miniredis.testkit.Await;
 import io.miniredis.testkit.TestClient;
 import java.util.List;

@@ -9,6 +9,7 @@ import io.miniredis.server.persistence.rdb.RdbInput;
 import io.miniredis.server.persistence.rdb.RdbOutput;
 import io.miniredis.server.persistence.rdb.ValueReader;
 import io.miniredis.server.persistence.rdb.ValueWriter;
+import io.miniredis.server.queue.value.options.QueueOptions;
 import io.miniredis.server.value.Value;
 import io.miniredis.server.value.ValueLimits;
 import io.miniredis.server.value.bytes.Slice;

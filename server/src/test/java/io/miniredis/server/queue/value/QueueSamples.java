@@ -1,5 +1,17 @@
 package io.miniredis.server.queue.value;
 
+import io.miniredis.server.queue.value.jobs.JobAttribute;
+import io.miniredis.server.queue.value.jobs.JobOutcome;
+import io.miniredis.server.queue.value.jobs.QueueJob;
+import io.miniredis.server.queue.value.jobs.RepeatSchedule;
+import io.miniredis.server.queue.value.options.QueueOption;
+import io.miniredis.server.queue.value.options.QueueOptions;
+import io.miniredis.server.queue.value.options.QueueOrder;
+import io.miniredis.server.queue.value.steps.ChildOutcome;
+import io.miniredis.server.queue.value.steps.DeferredGather;
+import io.miniredis.server.queue.value.steps.JobChildren;
+import io.miniredis.server.queue.value.steps.JobParent;
+import io.miniredis.server.queue.value.steps.JobStep;
 import io.miniredis.server.value.bytes.Slice;
 import java.util.List;
 import java.util.Random;

@@ -2,6 +2,9 @@ package io.miniredis.server.queue.value;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.miniredis.server.queue.value.jobs.JobState;
+import io.miniredis.server.queue.value.jobs.QueueJob;
+import io.miniredis.server.queue.value.options.QueueOptions;
 import io.miniredis.server.testing.SeededRandom;
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.table.SnapshotIterator;

@@ -2,6 +2,8 @@ package io.miniredis.server.queue.value;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.miniredis.server.queue.value.jobs.RepeatSchedule;
+import io.miniredis.server.queue.value.options.QueueOptions;
 import io.miniredis.server.value.bytes.Slice;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

@@ -2,6 +2,11 @@ package io.miniredis.server.queue.value;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.miniredis.server.queue.value.jobs.JobLine;
+import io.miniredis.server.queue.value.jobs.JobPager;
+import io.miniredis.server.queue.value.jobs.JobState;
+import io.miniredis.server.queue.value.jobs.QueueJob;
+import io.miniredis.server.queue.value.jobs.TimerWheel;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -1,0 +1,107 @@
+package io.miniredis.server.queue.value.jobs;
+
+import io.miniredis.server.value.cache.IndexKey;
+import io.miniredis.server.value.cache.SortedIndex;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Some of the {@link ColdJobs}, sorted by two numbers. Its size and both ends are in memory. */
+public final class ColdOrder {
+  private final Supplier<SortedIndex> index;
+  private final long list;
+  private int size;
+  private @Nullable IndexKey first; // null if it must be looked up
+  private @Nullable IndexKey last;
+
+  ColdOrder(Supplier<SortedIndex> index, long list) {
+    this.index = index;
+    this.list = list;
+  }
+
+  public int size() {
+    return size;
+  }
+
+  /** Adds an entry, or with -1 removes it. */
+  void change(long major, long minor, long location, int sign) {
+    IndexKey key = new IndexKey(list, major, minor, location);
+    if (sign > 0) {
+      index.get().add(key);
+      first = size == 0 || (first != null && first.compareTo(major, minor) > 0) ? key : first;
+      last = size == 0 || (last != null && last.compareTo(major, minor) <= 0) ? key : last;
+    } else {
+      index.get().remove(key);
+      first = key.equals(first) ? null : first;
+      last = key.equals(last) ? null : last;
+    }
+    size += sign;
+  }
+
+  public @Nullable IndexKey first() {
+    if (first == null && size > 0) {
+      first = index.get().higher(IndexKey.startOf(list));
+    }
+    return first;
+  }
+
+  @Nullable IndexKey last() {
+    if (last == null && size > 0) {
+      last = index.get().lower(IndexKey.endOf(list));
+    }
+    return last;
+  }
+
+  /** The major number of the first entry; Long.MAX_VALUE if there is none. */
+  long lowest() {
+    IndexKey key = first();
+    return key == null ? Long.MAX_VALUE : key.major();
+  }
+
+  @Nullable IndexKey next(IndexKey key, boolean forwards) {
+    return forwards ? index.get().higher(key) : index.get().lower(key);
+  }
+
+  /** The first entry with this major number or one beyond it, in a direction. */
+  public @Nullable IndexKey from(long major, boolean forwards) {
+    return size == 0
+        ? null
+        : forwards
+            ? next(IndexKey.before(list, major, Long.MIN_VALUE), true)
+            : next(IndexKey.after(list, major, Long.MAX_VALUE), false);
+  }
+
+  /** The first entry with higher numbers than these. */
+  @Nullable IndexKey after(long major, long minor) {
+    return size == 0 ? null : next(IndexKey.after(list, major, minor), true);
+  }
+
+  /** The first entry after one that may be gone, or may be of an earlier order of the same jobs. */
+  public @Nullable IndexKey after(IndexKey key) {
+    return size == 0
+        ? null
+        : next(new IndexKey(list, key.major(), key.minor(), key.location()), true);
+  }
+
+  /** The first entry with these numbers. One beyond either end costs no search. */
+  @Nullable IndexKey find(long major, long minor) {
+    IndexKey low = first();
+    IndexKey high = last();
+    if (low == null || high == null || low.major() > major || high.major() < major) {
+      return null;
+    }
+    return equalAfter(IndexKey.before(list, major, minor));
+  }
+
+  /** The next entry, if it has the same numbers. */
+  @Nullable IndexKey equalAfter(IndexKey key) {
+    IndexKey next = next(key, true);
+    return next != null && next.compareTo(key.major(), key.minor()) == 0 ? next : null;
+  }
+
+  /** Forgets all entries, since their index is gone. */
+  void clear() {
+    size = 0;
+    first = null;
+    last = null;
+  }
+}
