@@ -2,7 +2,6 @@ package io.miniredis.server.persistence;
 
 import io.miniredis.server.config.type.FileErrors;
 import io.miniredis.server.engine.Engine;
-import io.miniredis.server.engine.memory.BacklogLimiter;
 import io.miniredis.server.persistence.disk.Disk;
 import io.miniredis.server.value.cache.DiskCache;
 import java.io.Closeable;
@@ -24,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * <p>Servers may share {@code dir}, so each one draws an ID, and locks its directory before it
  * creates it. One that is not locked is the leftover of a crash.
  */
-final class CacheDirectory implements BacklogLimiter.Files {
+final class CacheDirectory implements DiskCache.Host {
   private static final Logger LOG = LoggerFactory.getLogger(CacheDirectory.class);
   private static final String PREFIX = "queue-cache-";
 
@@ -100,6 +99,11 @@ final class CacheDirectory implements BacklogLimiter.Files {
     }
     disk.ownerOnly().createDirectory(path);
     return path;
+  }
+
+  @Override
+  public void inBackground(Runnable task) {
+    engine.scheduler().background("mini-redis-cache").execute(task);
   }
 
   /** The data may lack jobs now, so it must not replace the files that have them. */

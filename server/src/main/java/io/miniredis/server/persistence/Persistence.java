@@ -82,7 +82,7 @@ public final class Persistence {
     snapshots = new SnapshotSaver(this);
     cron = new PersistenceCron(this);
     cacheDirectory = new CacheDirectory(engine, disk, lifecycle);
-    engine.memory().backlog().use(cacheDirectory);
+    engine.memory().backlog().cache().use(cacheDirectory);
   }
 
   /** The append-only file. */

@@ -173,7 +173,7 @@ class ColdJobsModelTest {
       return;
     }
     QueueValue inMemory = load(out.toBytes(), Overflow.NEVER);
-    QueueValue onDisk = load(out.toBytes(), cold.engine.memory().backlog().overflow(true));
+    QueueValue onDisk = load(out.toBytes(), cold.engine.memory().backlog().overflow(true, false));
     assertThat(hash(inMemory)).as(sent::toString).isEqualTo(expected);
     assertThat(hash(onDisk)).as(sent::toString).isEqualTo(expected);
     assertThat(dump(onDisk)).as(sent::toString).isEqualTo(dump(inMemory));

@@ -110,7 +110,7 @@ public final class BacklogUpkeep {
   }
 
   private long relieve(PinnedValue value, boolean isAccepted, long maxBytes) {
-    return value.relieve(limiter.overflow(isAccepted || value.cacheArea() != null), maxBytes);
+    return value.relieve(limiter.overflow(isAccepted, value.cacheArea() != null), maxBytes);
   }
 
   /** A snapshot or a load may have values that the keyspace lacks. */

@@ -2,8 +2,6 @@ package io.miniredis.server.engine.memory;
 
 import io.miniredis.server.value.cache.DiskCache;
 import io.miniredis.server.value.cache.Overflow;
-import java.io.IOException;
-import java.nio.file.Path;
 import java.util.Locale;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -20,16 +18,7 @@ import org.slf4j.LoggerFactory;
  * <p>The cache shares its {@link Volume} with the log, which comes first. Where the cache would
  * take the room for the next snapshot, jobs stay in memory for as long as they fit there.
  */
-public final class BacklogLimiter implements DiskCache.Host {
-  /** What the cache needs from the parts of the server that know files. */
-  public interface Files {
-    /** See {@link DiskCache.Host#directory}. */
-    Path directory() throws IOException;
-
-    /** See {@link DiskCache.Host#damaged}. */
-    void damaged(String problem);
-  }
-
+public final class BacklogLimiter {
   /**
    * What the last measurement of the disk leaves for the cache, in bytes.
    *
@@ -47,10 +36,10 @@ public final class BacklogLimiter implements DiskCache.Host {
   private static final int TICKS_TO_RECOVER = 100;
 
   private final MemoryBudget budget;
-  private final DiskCache cache = new DiskCache(this);
+  private final DiskCache cache;
 
   private final AtomicLong lowestRecordBytes = new AtomicLong(Long.MAX_VALUE);
-  private volatile @Nullable Files files;
+
   private volatile long allowance;
   private volatile boolean movesEverything;
   private volatile Volume volume = Volume.UNLIMITED;
@@ -59,6 +48,8 @@ public final class BacklogLimiter implements DiskCache.Host {
 
   BacklogLimiter(MemoryBudget budget) {
     this.budget = budget;
+    // In 256 MiB, that is a page for each of 1,000 groups.
+    cache = new DiskCache(() -> Math.min(budget.limit() / 12, 64 << 20));
   }
 
   /**
@@ -71,11 +62,6 @@ public final class BacklogLimiter implements DiskCache.Host {
 
   public DiskCache cache() {
     return cache;
-  }
-
-  /** Gives the cache a place. Until then, jobs stay in memory. */
-  public void use(Files place) {
-    files = place;
   }
 
   /** Sets the size of the cache up to which puts are accepted. With 0, they stop at the memory. */
@@ -135,11 +121,11 @@ public final class BacklogLimiter implements DiskCache.Host {
   /**
    * The rule for a queue.
    *
-   * @param isAccepted whether its jobs cannot be refused: they are loaded or replayed, or others of
-   *     the queue are on disk
+   * @param isReplayed whether a file, a master or a leader has accepted its jobs
+   * @param isOnDisk whether others of them are on disk
    */
-  public Overflow overflow(boolean isAccepted) {
-    return new Rule(isAccepted);
+  public Overflow overflow(boolean isReplayed, boolean isOnDisk) {
+    return new Rule(isReplayed || isOnDisk);
   }
 
   /** The surplus of all waiting jobs together. */
@@ -249,28 +235,6 @@ public final class BacklogLimiter implements DiskCache.Host {
     @Override
     public DiskCache cache() {
       return cache;
-    }
-  }
-
-  @Override
-  public Path directory() throws IOException {
-    Files place = files;
-    if (place == null) {
-      throw new IOException("the server has no directory");
-    }
-    return place.directory();
-  }
-
-  @Override
-  public long indexBytes() {
-    return Math.min(budget.limit() / 48, 64 << 20);
-  }
-
-  @Override
-  public void damaged(String problem) {
-    Files place = files;
-    if (place != null) {
-      place.damaged(problem);
     }
   }
 }

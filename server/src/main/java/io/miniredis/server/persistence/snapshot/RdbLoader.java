@@ -195,7 +195,7 @@ public final class RdbLoader implements RdbVisitor {
     long size = channel.size();
     try (TickRecovery ticks = new TickRecovery(engine)) {
       RdbInput in = new RdbInput(channel, size);
-      in.overflowTo(engine.memory().backlog().overflow(true));
+      in.overflowTo(engine.memory().backlog().overflow(true, false));
       RdbLoader loader = new RdbLoader(engine, functionStore, in, file, kind, limit, ticks);
       boolean checks =
           engine.config().get(Settings.RDBCHECKSUM) && !engine.debugSwitches().skipsChecksums();

@@ -38,7 +38,7 @@ record MovingJobs(Command command) implements Command {
     if (queue.mayMoveJobs() || backlog.movesEverything()) {
       backlog.cache().requireIntact();
       boolean isOnDisk = queue.cacheArea() != null || source.cacheArea() != null;
-      queue.moveJobs(backlog.overflow(call.isReplayed() || isOnDisk));
+      queue.moveJobs(backlog.overflow(call.isReplayed(), isOnDisk));
       call.resized(1);
     }
   }

@@ -3,11 +3,14 @@ package io.miniredis.server.value.cache;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,14 +28,17 @@ public final class DiskCache {
     /** Returns an existing directory that no other server uses. Asked for each new file. */
     Path directory() throws IOException;
 
-    /** The heap that all areas together may take for the pages of their indexes. */
-    long indexBytes();
+    /** Runs a task that waits for the disk, on another thread. */
+    void inBackground(Runnable task);
 
     /** Called once, under any locks, when a read has failed. */
     void damaged(String problem);
   }
 
-  private final Host host;
+  private static final int MAX_READERS = 8;
+
+  private final LongSupplier indexBytes;
+  private final AtomicInteger readers = new AtomicInteger();
   private final Set<CacheArea> areas = ConcurrentHashMap.newKeySet();
   private final Queue<CacheFile> garbage = new ConcurrentLinkedQueue<>();
   private final AtomicLong lastFile = new AtomicLong();
@@ -42,11 +48,21 @@ public final class DiskCache {
   final AtomicLong filesToErase = new AtomicLong();
   private final AtomicLong damages = new AtomicLong();
   volatile long indexBytesPerArea;
+  private volatile @Nullable Host host;
   private volatile @Nullable String damage;
   private volatile @Nullable String writeFailure;
 
-  public DiskCache(Host host) {
-    this.host = host;
+  /**
+   * Creates a cache whose writes fail until it has a host.
+   *
+   * @param indexBytes the heap that all areas together may take for the pages of their indexes
+   */
+  public DiskCache(LongSupplier indexBytes) {
+    this.indexBytes = indexBytes;
+  }
+
+  public void use(Host server) {
+    host = server;
   }
 
   /** Opens an empty area. It has no file before its first write. */
@@ -58,7 +74,7 @@ public final class DiskCache {
   }
 
   private void shareIndexBytes() {
-    indexBytesPerArea = host.indexBytes() / Math.max(1, areas.size());
+    indexBytesPerArea = indexBytes.getAsLong() / Math.max(1, areas.size());
   }
 
   /** Whether any area is open. */
@@ -135,7 +151,33 @@ public final class DiskCache {
   }
 
   CacheFile newFile(String suffix) throws IOException {
-    return new CacheFile(this, host.directory().resolve(lastFile.incrementAndGet() + suffix));
+    Host server = host;
+    if (server == null) {
+      throw new IOException("the server has no directory");
+    }
+    return new CacheFile(this, server.directory().resolve(lastFile.incrementAndGet() + suffix));
+  }
+
+  /** Runs reads in the background, unless the disk is still busy with earlier ones. */
+  void readAhead(Runnable reads) {
+    boolean isStarted = false;
+    try {
+      if (readers.incrementAndGet() <= MAX_READERS) {
+        Objects.requireNonNull(host)
+            .inBackground(() -> {
+              try {
+                reads.run();
+              } finally {
+                readers.decrementAndGet();
+              }
+            });
+        isStarted = true;
+      }
+    } catch (OutOfMemoryError e) {
+      // no more threads: the command that needs the records reads them
+    } finally {
+      readers.addAndGet(isStarted ? 0 : -1);
+    }
   }
 
   void discard(CacheFile file) {
@@ -154,7 +196,7 @@ public final class DiskCache {
     String problem = "The cache file " + file + " cannot be read: " + cause;
     if (damages.getAndIncrement() == 0) {
       damage = problem;
-      host.damaged(problem);
+      Objects.requireNonNull(host).damaged(problem);
     }
     return new DamagedCacheException(problem);
   }

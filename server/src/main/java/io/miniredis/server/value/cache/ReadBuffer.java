@@ -4,7 +4,7 @@ package io.miniredis.server.value.cache;
 final class ReadBuffer {
   static final int BYTES = 32 << 10;
 
-  private static final int FEW_BYTES = 2 << 10;
+  static final int FEW_BYTES = 2 << 10;
 
   private final byte[] buffer = new byte[BYTES];
   private int file = -1;

@@ -92,7 +92,7 @@ final class RecordFile {
     return (int) (location >>> OFFSET_BITS) & ((1 << ORDINAL_BITS) - 1);
   }
 
-  private static int offsetOf(long location) {
+  static int offsetOf(long location) {
     return (int) location & ((1 << OFFSET_BITS) - 1);
   }
 
@@ -178,6 +178,11 @@ final class RecordFile {
       throw damagedAt(location);
     }
     return new CachedRecord(location, fields, body);
+  }
+
+  /** The size of the record with which an array begins, if its header is intact. */
+  static long uncheckedSize(byte[] start) {
+    return (long) HEADER_BYTES + (int) INT_LE.get(start, 0) + (int) INT_LE.get(start, 4);
   }
 
   private ByteBuffer header(long location, ReadBuffer in) {

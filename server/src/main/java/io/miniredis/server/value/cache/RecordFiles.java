@@ -35,6 +35,8 @@ public final class RecordFiles {
   private final NavigableMap<Integer, RecordFile> files = new TreeMap<>();
   private final Deque<RecordFile> open = new ArrayDeque<>();
   private final ReadBuffer in = new ReadBuffer();
+  private final ReadAhead ahead;
+  private long lastRead;
   private @Nullable RecordFile last; // that takes records
   private @Nullable RecordFile compacted;
   private int lastNumber;
@@ -46,6 +48,7 @@ public final class RecordFiles {
 
   RecordFiles(DiskCache cache) {
     this.cache = cache;
+    ahead = new ReadAhead(cache);
   }
 
   /** The number of records in use. */
@@ -59,7 +62,10 @@ public final class RecordFiles {
   }
 
   long heapBytes() {
-    return ReadBuffer.BYTES + sealedHeapBytes + (last == null ? 0 : last.heapBytes());
+    return ReadBuffer.BYTES
+        + ReadAhead.HEAP_BYTES
+        + sealedHeapBytes
+        + (last == null ? 0 : last.heapBytes());
   }
 
   /** A location that all future records reach. */
@@ -167,7 +173,21 @@ public final class RecordFiles {
   // ---- reading
 
   public CachedRecord read(long location) {
+    lastRead = location;
     return opened(fileOf(location)).read(location, in);
+  }
+
+  /** Whether a record lies elsewhere than shortly after the one that was last {@link #read}. */
+  public boolean isFar(long location) {
+    int distance = RecordFile.offsetOf(location) - RecordFile.offsetOf(lastRead);
+    return RecordFile.numberOf(location) != RecordFile.numberOf(lastRead)
+        || distance < 0
+        || distance > ReadBuffer.BYTES;
+  }
+
+  /** Announces a {@link #read}, so that it need not wait for the disk. */
+  public void readAhead(long location) {
+    ahead.request(fileOf(location).file.path, RecordFile.offsetOf(location));
   }
 
   private RecordFile fileOf(long location) {

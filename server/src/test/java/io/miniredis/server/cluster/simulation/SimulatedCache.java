@@ -10,13 +10,13 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The place for the jobs on disk of one run of a server. Its files are real. */
-final class SimulatedCache implements BacklogLimiter.Files {
+final class SimulatedCache implements DiskCache.Host {
   private final DiskCache cache;
   private @Nullable Path directory;
 
   SimulatedCache(BacklogLimiter backlog) {
     cache = backlog.cache();
-    backlog.use(this);
+    cache.use(this);
   }
 
   @Override
@@ -25,6 +25,11 @@ final class SimulatedCache implements BacklogLimiter.Files {
       directory = Files.createTempDirectory("simulation");
     }
     return directory;
+  }
+
+  @Override
+  public void inBackground(Runnable task) {
+    task.run();
   }
 
   @Override

@@ -75,6 +75,23 @@ class RecordFilesTest {
   }
 
   @Test
+  void readingAheadIsBoundedAndSurvivesTheDeletionOfItsFiles() {
+    fill(8000, 12_000);
+    model.keySet().forEach(records::readAhead);
+    assertThat(host.background).hasSize(8);
+    host.background.removeFirst().run();
+    model.keySet().forEach(records::readAhead);
+    assertThat(host.background).hasSize(8);
+
+    freeAllBut(0);
+    host.cache.deleteGarbage();
+    host.background.forEach(Runnable::run);
+
+    assertThat(host.damages).isEmpty();
+    assertThat(directory.resolve("1.jobs")).doesNotExist();
+  }
+
+  @Test
   void aSnapshotKeepsItsRecordsWhileCompactionFreesTheirFiles() {
     fill(8000, 12_000);
     freeAllBut(80);

@@ -6,12 +6,14 @@ import java.util.List;
 
 /** A cache in a directory, with the smallest index. */
 final class TestCache implements DiskCache.Host {
-  final DiskCache cache = new DiskCache(this);
+  final DiskCache cache = new DiskCache(() -> 0);
   final List<String> damages = new ArrayList<>();
+  final List<Runnable> background = new ArrayList<>();
   Path directory;
 
   TestCache(Path directory) {
     this.directory = directory;
+    cache.use(this);
   }
 
   @Override
@@ -20,8 +22,8 @@ final class TestCache implements DiskCache.Host {
   }
 
   @Override
-  public long indexBytes() {
-    return 0;
+  public void inBackground(Runnable task) {
+    background.add(task);
   }
 
   @Override

@@ -33,6 +33,9 @@ import org.jspecify.annotations.Nullable;
 public final class ColdJobs {
   private static final long OBJECT_BYTES = 1600;
 
+  /** How many jobs ahead the queue reads, or all its groups together, but each at least two. */
+  private static final int READ_AHEAD = 128;
+
   final QueueJobs jobs;
   private final Supplier<SortedIndex> index = () -> area().index();
   private long lists;
@@ -190,6 +193,17 @@ public final class ColdJobs {
     index(record, stored.location(), -1);
     area().records().free(stored);
     return record.job();
+  }
+
+  /** Brings back the job at one end of an order, from which more are likely to follow. */
+  QueueJob thawEnd(ColdOrder order, boolean isFirst) {
+    IndexKey key = Objects.requireNonNull(isFirst ? order.first() : order.last());
+    RecordFiles records = area().records();
+    if (records.isFar(key.location())) {
+      int lines = order == delayed.onDisk ? 1 : Math.max(1, groups.size());
+      order.lookAhead(key, isFirst, Math.max(2, READ_AHEAD / lines), records::readAhead);
+    }
+    return thaw(key);
   }
 
   /** Writes a job again at the end of the files, so that its old one can be deleted. */

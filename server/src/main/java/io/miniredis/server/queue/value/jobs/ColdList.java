@@ -63,7 +63,9 @@ public final class ColdList {
   /** Brings back the first job on disk if it precedes a node, and returns it; else null. */
   @Nullable QueueJob thawBefore(QueueNode node) {
     IndexKey key = byNumber.first();
-    return key != null && (node == end || key.major() < node.due) ? cold.thaw(key) : null;
+    return key != null && (node == end || key.major() < node.due)
+        ? cold.thawEnd(byNumber, true)
+        : null;
   }
 
   /** Makes sure that the job which an order takes next is in memory. */
@@ -73,13 +75,13 @@ public final class ColdList {
     } else if (order == QueueOrder.LIFO) {
       IndexKey key = byNumber.last();
       if (key != null && (end.isAlone() || key.major() > end.before.due)) {
-        cold.thaw(key);
+        cold.thawEnd(byNumber, false);
       }
     } else {
       IndexKey key = byPriority.first();
       QueueJob next = heap == null ? null : heap.first();
       if (key != null && (next == null || key.compareTo(next.priority(), next.due) < 0)) {
-        cold.thaw(key);
+        cold.thawEnd(byPriority, true);
       }
     }
   }

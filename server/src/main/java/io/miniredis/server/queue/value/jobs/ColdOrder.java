@@ -2,6 +2,7 @@ package io.miniredis.server.queue.value.jobs;
 
 import io.miniredis.server.value.cache.IndexKey;
 import io.miniredis.server.value.cache.SortedIndex;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -10,6 +11,7 @@ public final class ColdOrder {
   private final Supplier<SortedIndex> index;
   private final long list;
   private int size;
+  private int takenUntilReadAhead;
   private @Nullable IndexKey first; // null if it must be looked up
   private @Nullable IndexKey last;
 
@@ -49,6 +51,23 @@ public final class ColdOrder {
       last = index.get().lower(IndexKey.endOf(list));
     }
     return last;
+  }
+
+  /**
+   * Notes that an entry at one end is being taken. Each time that a number of them have been, it
+   * passes on the locations of as many others, which follow after that number again.
+   */
+  void lookAhead(IndexKey end, boolean forwards, int distance, LongConsumer locations) {
+    if (--takenUntilReadAhead > 0) {
+      return;
+    }
+    takenUntilReadAhead = distance;
+    IndexKey key = end;
+    for (int i = 1; i <= 2 * distance && (key = next(key, forwards)) != null; i++) {
+      if (i > distance) {
+        locations.accept(key.location());
+      }
+    }
   }
 
   /** The major number of the first entry; Long.MAX_VALUE if there is none. */

@@ -105,7 +105,7 @@ public final class DelayedJobs {
   /** Removes the first job, which must exist. */
   QueueJob poll() {
     for (IndexKey key = onDisk.first(); key != null && isFirst(key); key = onDisk.first()) {
-      cold.thaw(key);
+      cold.thawEnd(onDisk, true);
     }
     QueueJob job = inMemory.removeFirst().job;
     job.leave();
