@@ -130,6 +130,7 @@
          The sizes of the code cache and the metaspace avoid full collections while classes load. -->
     <test.jvm.flags>-Xmx2g -XX:+UseSerialGC -XX:MarkSweepAlwaysCompactCount=1 -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:MetaspaceSize=256m ${ci.jvm.flags} --enable-native-access=ALL-UNNAMED -Djava.util.concurrent.ForkJoinPool.common.parallelism=8 @{coverage.agent}</test.jvm.flags>
     <ci.jvm.flags />
+    <full.excludedGroups />
     <module.jvm.flags />
     <coverage.agent />
     <!-- A dotless i, Arabic digits, a code page and an odd time zone: no byte may depend on them. -->
@@ -895,7 +896,7 @@
                 <configuration>
                   <groups>slow,external</groups>
                   <statelessTestsetInfoReporter combine.self="override" />
-                  <excludedGroups combine.self="override" />
+                  <excludedGroups combine.self="override">${full.excludedGroups}</excludedGroups>
                   <environmentVariables combine.self="override" />
                   <excludedEnvironmentVariables combine.self="override" />
                   <reportsDirectory>${project.build.directory}/surefire-reports-full</reportsDirectory>

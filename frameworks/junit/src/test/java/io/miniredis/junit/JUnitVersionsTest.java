@@ -42,6 +42,7 @@ class JUnitVersionsTest {
   }
 
   @Test
+  @Tag("nightly")
   void serversOfOneTestMayRunAtTheSameTimeOnAnOlderOne() throws Exception {
     run(
         "older",

@@ -289,6 +289,7 @@ class UsersAndSettingsTest {
   }
 
   @Test
+  @Tag("nightly")
   void aRollbackIsAChangeAndAReplacedDiskIsNone() throws IOException {
     startGroup();
     for (Value value : List.of(Value.IN_FILES, Value.FIRST)) {
@@ -366,6 +367,7 @@ class UsersAndSettingsTest {
   }
 
   @Test
+  @Tag("nightly")
   void inAClusterAllShardsMustAgreeOnUsers() {
     Member home = new Member();
     Member other = new Member();

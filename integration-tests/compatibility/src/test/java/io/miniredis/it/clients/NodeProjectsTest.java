@@ -72,12 +72,14 @@ class NodeProjectsTest {
   }
 
   @Test
+  @Tag("nightly")
   void projectsOfJestMayShareTheOnlyGlobalSetup() throws IOException {
     assertThat(jest("[10, 10]", "--runInBand").run()).contains("2 passed");
   }
 
   /** Jest runs a shared file once, and tells it of only one project. */
   @Test
+  @Tag("nightly")
   void aProjectWhoseSettingsAreUnknownFails() throws IOException {
     assertThat(jest("[10, 10, 20]", "--runInBand").tryRun().output())
         .contains("Give each project a globalSetup file of its own", "1 failed, 2 passed");

@@ -86,6 +86,7 @@ class ComposeFilesTest {
   }
 
   @Test
+  @Tag("nightly")
   void thePasswordOfAGroupChangesAsThePageSays() throws IOException {
     List<String> steps = DocPage.of("guides/passwords.md").blocks("Compose");
     project = new ComposeProject("docker-compose.replication-group.yml", image, directory);
@@ -107,6 +108,7 @@ class ComposeFilesTest {
   }
 
   @Test
+  @Tag("nightly")
   void aClusterSurvivesTheLossOfItsLeader() throws IOException {
     with(
         "docker-compose.cluster.yml",

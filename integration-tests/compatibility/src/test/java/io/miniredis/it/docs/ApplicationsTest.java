@@ -84,6 +84,7 @@ class ApplicationsTest {
 
   /** The application has its own clients, so the tests that need the Redis extension stay out. */
   @Test
+  @Tag("nightly")
   void quarkus4() throws Exception {
     copy("quarkus");
     String tests = "-Dtest=AbsentAnnotationTest,CartTest,FailingTest,FieldTest,OtherOptionsTest";
@@ -102,6 +103,7 @@ class ApplicationsTest {
   }
 
   @Test
+  @Tag("nightly")
   void micronaut4() throws Exception {
     copy("micronaut");
 
@@ -135,6 +137,7 @@ class ApplicationsTest {
   }
 
   @Test
+  @Tag("nightly")
   void kotest() throws Exception {
     copy("kotest");
 

@@ -116,6 +116,7 @@ class UpgradesPageTest {
   }
 
   @Test
+  @Tag("nightly")
   void rollGivesUpOnANodeThatDoesNotReturnAndTouchesNoOther() {
     List<Integer> ports = List.of(7000, 7001, 7002);
     ports.forEach(
@@ -141,6 +142,7 @@ class UpgradesPageTest {
   }
 
   @Test
+  @Tag("nightly")
   void theVersionOfAClusterWaitsForEveryShard() throws IOException {
     String[] shards = {"cluster-enabled yes", "cluster-nodes 127.0.0.1:7000 127.0.0.1:7001"};
     start("new", 7000, shards);
