@@ -130,6 +130,21 @@ class BacklogOnDiskTest {
   }
 
   @Test
+  void aReplayWritesAJobWithAttributesOnlyOnce() throws IOException {
+    start("auto-aof-rewrite-percentage 0");
+    for (int i = 0; i < 2000; i++) {
+      String options = " GROUP g" + i % 3 + " TTL 3600000";
+      assertThat(send("Q.PUT q " + payload.substring(0, 4000) + options)).doesNotStartWith("-");
+    }
+    long written = Long.parseLong(info("queue_disk_bytes"));
+    stop();
+
+    start();
+
+    assertThat(Long.parseLong(info("queue_disk_bytes"))).isBetween(written / 2, written * 5 / 4);
+  }
+
+  @Test
   void theLimitAppliesWhileTheLogIsOn() throws IOException {
     start("appendonly no");
     assertThat(info("queue_disk_limit")).isEqualTo("0");

@@ -49,7 +49,7 @@ public final class BacklogLimiter {
   BacklogLimiter(MemoryBudget budget) {
     this.budget = budget;
     // In 256 MiB, that is a page for each of 1,000 groups.
-    cache = new DiskCache(() -> Math.min(budget.limit() / 12, 64 << 20));
+    cache = new DiskCache(() -> Math.min(budget.limit() / 10, 64 << 20));
   }
 
   /**

@@ -21,10 +21,6 @@ public record IndexKey(long list, long major, long minor, long location) {
     return before(list, Long.MIN_VALUE, Long.MIN_VALUE);
   }
 
-  public static IndexKey endOf(long list) {
-    return after(list, Long.MAX_VALUE, Long.MAX_VALUE);
-  }
-
   /** Compares the major and the minor component with a pair. */
   public int compareTo(long otherMajor, long otherMinor) {
     return major == otherMajor ? Long.compare(minor, otherMinor) : Long.compare(major, otherMajor);

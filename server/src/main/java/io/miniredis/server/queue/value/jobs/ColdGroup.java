@@ -7,7 +7,7 @@ import java.util.List;
 
 /** The {@link ColdJobs} of one group. The group counts them, but its rings lack them. */
 public final class ColdGroup {
-  static final long BYTES = 560;
+  static final long BYTES = 592;
 
   final ColdList line;
   public final ColdOrder delayed;

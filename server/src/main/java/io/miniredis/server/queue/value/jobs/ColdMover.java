@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides which jobs of a queue become {@link ColdJobs}, and when.
@@ -80,12 +81,29 @@ public final class ColdMover {
       }
       return;
     }
+    QueueJob spared = surplus > 0 ? spareLast(cold.arrivals) : null;
     long moved = surplus > 0 ? freezeAll(cold, cold.arrivals) : 0;
     cold.arrivals.clear();
+    if (spared != null) {
+      cold.arrivals.add(spared);
+    }
     if (surplus == Overflow.EVERYTHING) {
       freezeAny(surplus);
     }
     compact(cold, 2 * moved);
+  }
+
+  /**
+   * Takes out the newest arrival, if it is small, and returns it. A log gives a job its group and
+   * headers in further commands, each of which would bring it back and write it again.
+   */
+  private @Nullable QueueJob spareLast(List<QueueJob> arrivals) {
+    QueueJob last = arrivals.isEmpty() ? null : arrivals.getLast();
+    if (last == null || last.bytes() > UNCHECKED_BYTES || !canFreeze(last)) {
+      return null;
+    }
+    arrivals.removeIf(job -> job == last);
+    return last;
   }
 
   private static boolean isEverything(Overflow overflow) {

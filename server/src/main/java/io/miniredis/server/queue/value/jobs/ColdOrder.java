@@ -12,8 +12,12 @@ public final class ColdOrder {
   private final long list;
   private int size;
   private int takenUntilReadAhead;
-  private @Nullable IndexKey first; // null if it must be looked up
+
+  // An end that is gone stays, since the search for the new one then needs only its page.
+  private @Nullable IndexKey first;
   private @Nullable IndexKey last;
+  private boolean isFirstGone;
+  private boolean isLastGone;
 
   ColdOrder(Supplier<SortedIndex> index, long list) {
     this.index = index;
@@ -29,26 +33,37 @@ public final class ColdOrder {
     IndexKey key = new IndexKey(list, major, minor, location);
     if (sign > 0) {
       index.get().add(key);
-      first = size == 0 || (first != null && first.compareTo(major, minor) > 0) ? key : first;
-      last = size == 0 || (last != null && last.compareTo(major, minor) <= 0) ? key : last;
+      if (first == null || first.compareTo(major, minor) > 0) {
+        first = key;
+        isFirstGone = false;
+      }
+      if (last == null || last.compareTo(major, minor) <= 0) {
+        last = key;
+        isLastGone = false;
+      }
     } else {
       index.get().remove(key);
-      first = key.equals(first) ? null : first;
-      last = key.equals(last) ? null : last;
+      isFirstGone |= key.equals(first);
+      isLastGone |= key.equals(last);
     }
     size += sign;
+    if (size == 0) {
+      clear();
+    }
   }
 
   public @Nullable IndexKey first() {
-    if (first == null && size > 0) {
-      first = index.get().higher(IndexKey.startOf(list));
+    if (isFirstGone && first != null) {
+      first = next(first, true);
+      isFirstGone = false;
     }
     return first;
   }
 
   @Nullable IndexKey last() {
-    if (last == null && size > 0) {
-      last = index.get().lower(IndexKey.endOf(list));
+    if (isLastGone && last != null) {
+      last = next(last, false);
+      isLastGone = false;
     }
     return last;
   }
