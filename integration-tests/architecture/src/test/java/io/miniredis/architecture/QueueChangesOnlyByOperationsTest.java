@@ -20,10 +20,10 @@ class QueueChangesOnlyByOperationsTest {
   private static final String VALUES = "io.miniredis.server.queue.value";
   private static final String OPERATIONS = ".*\\.(\\w*Operation\\w*|Delivery)(\\$.*)?";
 
-  /** Their fields are caches, timers, cursors, or where a job is stored. */
+  /** Their fields are caches, timers, cursors, metrics, or where a job is stored. */
   private static final String TOOLS =
       ".*\\.(JobPager|JobIndex|FlowIndex|MemoryStall|TimerWheel|QueueHasher"
-          + "|Cold\\w+|DelayedJobs|\\w+Walk)(\\$.*)?";
+          + "|CompletionTimes|Cold\\w+|DelayedJobs|\\w+Walk)(\\$.*)?";
 
   @Test
   void otherPublicMethodsChangeOnlyWhatAServerKeepsForItself() {
@@ -52,6 +52,8 @@ class QueueChangesOnlyByOperationsTest {
             "QueueValue.isIdle",
             "QueueValue.checkLettersAt",
             "QueueValue.firstOutsideFlows",
+            "QueueValue.firstOutsideFlowsAndGroups",
+            "QueueValue.offers",
             "QueueValue.awaitRoomIn",
             "JobHistory.memoryChecked",
             "RepeatingJob.foundAt",
@@ -69,7 +71,6 @@ class QueueChangesOnlyByOperationsTest {
             // they create an empty part, or change a new queue
             "GroupOrder.forEach",
             "QueueValue.flows",
-            "QueueValue.groupFreeAt",
             "QueueValue.copy",
             "QueueValue.shifted");
   }

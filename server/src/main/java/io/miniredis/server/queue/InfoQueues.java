@@ -104,7 +104,11 @@ final class InfoQueues {
         + ",on_disk="
         + queue.onDisk()
         + ",disk_bytes="
-        + queue.diskBytes();
+        + queue.diskBytes()
+        + ",paused="
+        + (queue.paused() ? 1 : 0)
+        + ","
+        + queue.completions().fields();
   }
 
   /**

@@ -290,6 +290,7 @@ class ColdJobsModelTest {
                     ? "600"
                     : oneOf("200", "200", "" + 4 * random.nextInt(1, 100))))
         + perhaps("TTL " + expiryAlone())
+        + perhaps("COST " + random.nextInt(1, 9))
         + perhaps("MAXDELIVERIES 2 HEADER from here");
   }
 
@@ -323,7 +324,13 @@ class ColdJobsModelTest {
                   + oneOf("READY", "DELAYED", "LEASED", "DEAD")
                   + group());
       case 2 -> send(oneOf("Q.PURGE " + queue, "Q.PURGE " + queue + " GROUP b ERASE"));
-      case 3, 4 -> send("Q.ALTER q" + groupRules());
+      case 3, 4 -> {
+        send("Q.ALTER q" + groupRules() + perhaps("COSTRATE " + oneOf("0", "100000")));
+        send(
+            "Q.ALTERGROUP q "
+                + oneOf("a ", "b ")
+                + oneOf("WEIGHT 3", "GROUPACTIVE 2", "GROUPACTIVE 2", "RESET"));
+      }
       case 5 -> send(oneOf("Q.PAUSE", "Q.RESUME") + " q GROUP a");
       case 6 -> {
         send("COPY q copy");
@@ -338,7 +345,7 @@ class ColdJobsModelTest {
               "Q.RETRY "
                   + queue
                   + " ALL"
-                  + oneOf("", "", " GROUP a", " GROUP b WAKE", " ORIGIN q"));
+                  + oneOf("", "", " GROUP a", " GROUP b WAKE", " WAKE", " ORIGIN q"));
     }
   }
 
@@ -372,10 +379,15 @@ class ColdJobsModelTest {
   private String send(String command) {
     sent.add(command.replaceAll("x{10,}", ""));
     String reply = toOracle.send(command);
-    assertThat(toCold.send(command).replaceAll(" on-disk :\\d+ disk-bytes :\\d+", ""))
-        .as(sent::toString)
-        .isEqualTo(reply);
+    assertThat(comparable(toCold.send(command))).as(sent::toString).isEqualTo(comparable(reply));
     return reply;
+  }
+
+  /** Of several jobs that hold up a group for their retries, a server may name any. */
+  private static String comparable(String reply) {
+    return reply
+        .replaceAll(" on-disk :\\d+ disk-bytes :\\d+", "")
+        .replaceAll("(retrying :(?:[2-9]|\\d\\d+) .*waits-for retry blocked-by )[^ \\]]+", "$1");
   }
 
   private static QueueValue queue(LocalEngine server) {

@@ -47,7 +47,9 @@ class InfoQueuesTest {
             "# Queues\r\nqueues:2\r\n",
             "queue0:db=0,ready=2,oldest_ready_ms=2500,delayed=1,leased=1,suspended=0,dead=1,total_put=6,"
                 + "total_done=1,total_failed=2,total_expired=0,total_dead=1,total_stale=0,"
-                + "stalled_ms=0,unattended_ms=0,gathers_waiting=0,no_worker=0,on_disk=0,disk_bytes=0,key=mail\r\n",
+                + "stalled_ms=0,unattended_ms=0,gathers_waiting=0,no_worker=0,on_disk=0,disk_bytes=0,"
+                + "paused=0,completed=1,completed_ms=0,completed_le_100=1,completed_le_1000=1,completed_le_10000=1,"
+                + "completed_le_60000=1,completed_le_600000=1,completed_le_3600000=1,key=mail\r\n",
             "queue1:db=3,ready=0,oldest_ready_ms=0,delayed=0,",
             ",key=a,b\r\n");
   }

@@ -25,6 +25,8 @@ final class JobGroupsModel {
     boolean hasStarted; // was delivered, and has not been dead since
     String delivery = "";
     int death; // its number among the deaths
+    int cost = 1;
+    boolean isActive; // counts for GROUPACTIVE
 
     Job(String id, String group, int priority) {
       this.id = id;
@@ -37,9 +39,11 @@ final class JobGroupsModel {
   final List<Job> jobs = new ArrayList<>();
 
   final Map<String, Long> pauseEnds = new HashMap<>();
+  private final Map<String, Map<String, Integer>> settings = new HashMap<>();
   final QueueOrder order;
   int limit;
   int size;
+  int active;
   boolean holds;
   long now;
   private int deaths;
@@ -53,6 +57,35 @@ final class JobGroupsModel {
     return jobs.stream().filter(job -> job.group.equals(group) && job.state == state);
   }
 
+  /** What Q.ALTERGROUP has set for a group. */
+  Map<String, Integer> own(String group) {
+    return settings.computeIfAbsent(group, _ -> new HashMap<>());
+  }
+
+  int activeLimit(String group) {
+    return limit == 1 ? 0 : own(group).getOrDefault("GROUPACTIVE", active);
+  }
+
+  long countActive(String group) {
+    return jobs.stream().filter(job -> job.group.equals(group) && job.isActive).count();
+  }
+
+  /** Whether GROUPACTIVE lets a job run. */
+  boolean admits(Job job) {
+    return job.isActive || mayBegin(job.group);
+  }
+
+  private boolean mayBegin(String group) {
+    return activeLimit(group) == 0 || countActive(group) < activeLimit(group);
+  }
+
+  /** Call it after each change of a limit: a new GROUPACTIVE counts the leased jobs. */
+  void limitsChanged() {
+    jobs.forEach(job ->
+        job.isActive =
+            activeLimit(job.group) > 0 && (job.isActive || job.state == JobState.LEASED));
+  }
+
   /** Why a group delivers nothing; empty if it delivers. */
   String waitsFor(String group) {
     if (pauseEnds.getOrDefault(group, 0L) > now) {
@@ -61,17 +94,21 @@ final class JobGroupsModel {
       return "dead";
     } else if (isFull(group)) {
       return "lease";
+    } else if (!mayBegin(group) && jobs(group, JobState.READY).noneMatch(job -> job.isActive)) {
+      return "active";
     }
     return limit == 1 && jobs(group, JobState.DELAYED).anyMatch(j -> j.hasStarted) ? "retry" : "";
   }
 
   boolean isFull(String group) {
-    return limit > 0 && jobs(group, JobState.LEASED).count() >= limit;
+    int max = limit == 1 ? 1 : own(group).getOrDefault("GROUPLEASED", limit);
+    return max > 0 && jobs(group, JobState.LEASED).count() >= max;
   }
 
   /** The only job that a group may deliver now. */
   Optional<Job> next(String group) {
-    Stream<Job> ready = jobs(group, JobState.READY).filter(job -> waitsFor(group).isEmpty());
+    Stream<Job> ready =
+        jobs(group, JobState.READY).filter(job -> waitsFor(group).isEmpty() && admits(job));
     return switch (limit == 1 ? QueueOrder.FIFO : order) {
       case FIFO -> ready.findFirst();
       case LIFO -> ready.reduce((older, newer) -> newer);
@@ -91,6 +128,7 @@ final class JobGroupsModel {
     job.state = JobState.LEASED;
     job.due = until;
     job.hasStarted = true;
+    job.isActive = activeLimit(job.group) > 0;
   }
 
   void release(Job job) {
@@ -111,12 +149,28 @@ final class JobGroupsModel {
   void die(Job job) {
     job.state = JobState.DEAD;
     job.death = deaths++;
+    job.isActive = false;
   }
 
   /** Whether GROUPSIZE lets another job into a group. */
   boolean hasRoom(String group) {
-    long retrying = jobs(group, JobState.DELAYED).filter(job -> job.hasStarted).count();
-    return size == 0 || jobs(group, JobState.READY).count() + retrying < size;
+    int max = own(group).getOrDefault("GROUPSIZE", size);
+    return max == 0 || jobs(group, JobState.READY).count() + retrying(group) < max;
+  }
+
+  long retrying(String group) {
+    return jobs(group, JobState.DELAYED).filter(job -> job.hasStarted).count();
+  }
+
+  /**
+   * Takes over the order of a line from the server. An active job stays ahead of those that it has
+   * passed while the group was at its limit.
+   */
+  void reorder(String group, List<String> ids) {
+    List<Job> line = new ArrayList<>(jobs(group, JobState.READY).toList());
+    line.sort(Comparator.comparingInt(job -> ids.indexOf(job.id)));
+    jobs.removeAll(line);
+    jobs.addAll(order == QueueOrder.LIFO ? line.reversed() : line);
   }
 
   /** The dead jobs of a group, in the order of their deaths. */

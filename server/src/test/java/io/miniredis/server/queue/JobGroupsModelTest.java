@@ -9,6 +9,7 @@ import io.miniredis.server.queue.JobGroupsModel.Job;
 import io.miniredis.server.queue.value.jobs.JobState;
 import io.miniredis.server.queue.value.options.QueueOrder;
 import io.miniredis.server.testing.SeededRandom;
+import io.miniredis.testkit.Sample;
 import java.io.ByteArrayOutputStream;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,14 +26,16 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Random commands on job groups, compared with {@link JobGroupsModel} after each one. A replica
- * follows and takes over now and then, and the server restarts from its log or its saved form.
- * {@code -Dgroups.steps=N} sets the length of a run.
+ * Random commands on job groups, compared with {@link JobGroupsModel} and {@link
+ * ReferenceScheduler} after each one. A replica follows and takes over now and then, and the server
+ * restarts from its log or its saved form. {@code -Dgroups.steps=N} sets the length of a run.
  */
 class JobGroupsModelTest {
   private static final int STEPS = Integer.getInteger("groups.steps", 1000);
@@ -50,6 +53,8 @@ class JobGroupsModelTest {
   private final Map<String, Set<String>> overtaken = new HashMap<>();
 
   private JobGroupsModel model;
+  private ReferenceScheduler scheduler;
+  private boolean hasPlans;
   private LocalEngine primary;
   private LocalEngine.Client client;
   private LocalEngine replica;
@@ -60,11 +65,31 @@ class JobGroupsModelTest {
   private int generatedIds;
   private int deliveries;
 
+  static Stream<String[]> queuesWithPlans() {
+    return Sample.rows(
+        """
+        FIFO     | 0
+        PRIORITY | 2
+        FIFO     | 1
+        PRIORITY | 1
+        LIFO     | 0
+        """);
+  }
+
+  @ParameterizedTest
+  @MethodSource("queuesWithPlans")
+  @Tag("slow")
+  void soDoGroupsWithLimitsWeightsAndCosts(QueueOrder order, int limit) throws Exception {
+    hasPlans = true;
+    groupsFollowTheModel(order, limit);
+  }
+
   @ParameterizedTest
   @CsvSource({"FIFO,1", "FIFO,3", "FIFO,0", "PRIORITY,1", "PRIORITY,2", "LIFO,1", "LIFO,0"})
   @Tag("slow")
   void groupsFollowTheModel(QueueOrder order, int limit) throws Exception {
     model = new JobGroupsModel(order, limit);
+    scheduler = new ReferenceScheduler(model, GROUPS);
     newReplica();
     promoteReplica();
     send(
@@ -73,6 +98,7 @@ class JobGroupsModelTest {
       step();
       replicate();
       GROUPS.forEach(this::compare);
+      scheduler.update();
       if (i % 10 == 0) {
         assertThat(reader.send("DEBUG DIGEST")).isEqualTo(send("DEBUG DIGEST"));
       }
@@ -87,9 +113,11 @@ class JobGroupsModelTest {
 
   private void step() {
     String group = GROUPS.get(random.nextInt(GROUPS.size()));
-    switch (random.nextInt(27)) {
+    switch (random.nextInt(hasPlans ? 32 : 27)) {
       case 0, 1, 2, 3, 4 -> put(group);
-      case 5, 6, 7, 8, 9, 10 -> get();
+      case 5, 6, 7, 8, 9, 10, 27, 28 -> get();
+      case 29 -> put(group);
+      case 30, 31 -> changePlan(group);
       case 11, 12, 13, 14, 15 -> any(job -> job.state == JobState.LEASED, this::endDelivery);
       case 16 -> any(job -> job.state != JobState.LEASED && !job.delivery.isEmpty(), this::late);
       case 17, 18 -> any(job -> job.state == JobState.DEAD, this::retry);
@@ -104,11 +132,13 @@ class JobGroupsModelTest {
 
   private void put(String group) {
     Job job = new Job("j" + puts++, group, random.nextInt(3));
+    job.cost = hasPlans ? List.of(1, 1, 2, 5, 30).get(random.nextInt(5)) : 1;
     long delay = random.nextInt(5) == 0 ? millis() : 0;
     String priority = model.order == QueueOrder.PRIORITY ? " PRIORITY " + job.priority : "";
     String put =
         String.format(Locale.ROOT, "Q.PUT q p ID %s GROUP %s DELAY %d", job.id, group, delay)
-            + priority;
+            + priority
+            + (hasPlans ? " COST " + job.cost : "");
     if (model.hasRoom(group)) {
       send("%s NOWAIT", put);
     } else {
@@ -127,16 +157,21 @@ class JobGroupsModelTest {
     String reply = send("Q.GET q LEASE %d FULL NOWAIT", lease);
     List<Job> allowed = GROUPS.stream().flatMap(group -> model.next(group).stream()).toList();
     Matcher got = JOB.matcher(reply);
-    assertThat(got.matches()).as(reply).isEqualTo(!allowed.isEmpty());
-    if (allowed.isEmpty()) {
+    if (!got.matches()) {
+      assertThat(allowed.isEmpty() || !scheduler.next().stream().allMatch(scheduler::affords))
+          .as(reply)
+          .isTrue();
       return;
     }
     Job job = model.next(got.group(3)).orElseThrow();
+    assertThat(ids(scheduler.next())).contains(job.id);
+    assertThat(scheduler.affords(job)).isTrue();
+    scheduler.deliver(job);
     assertThat(got.group(1)).isEqualTo(job.id);
     for (Job other : allowed) {
       if (model.order == QueueOrder.PRIORITY) {
         assertThat(job.priority).isLessThanOrEqualTo(other.priority);
-      } else if (model.order == QueueOrder.FIFO && other != job) {
+      } else if (model.order == QueueOrder.FIFO && other != job && !scheduler.isWeighted()) {
         Set<String> served = overtaken.computeIfAbsent(other.group, group -> new HashSet<>());
         assertThat(served.add(job.group)).as("groups take turns").isTrue();
       }
@@ -149,24 +184,25 @@ class JobGroupsModelTest {
   }
 
   private void endDelivery(Job job) {
+    String delivery = job.delivery; // another connection may have fetched a reused id
     job.delivery = "";
     switch (random.nextInt(8)) {
       case 0 -> {
-        send("Q.FAIL q %s RELEASE", job.id);
+        send("Q.FAIL q %s RELEASE DELIVERY %s", job.id, delivery);
         model.release(job);
         overtaken.clear();
       }
       case 1 -> {
-        send("Q.FAIL q %s DEAD", job.id);
+        send("Q.FAIL q %s DEAD DELIVERY %s", job.id, delivery);
         model.die(job);
       }
       case 2, 3 -> {
         long delay = random.nextBoolean() ? millis() : 0;
-        send("Q.FAIL q %s DELAY %d", job.id, delay);
+        send("Q.FAIL q %s DELAY %d DELIVERY %s", job.id, delay, delivery);
         model.fail(job, delay == 0 ? 0 : model.now + delay);
       }
       default -> {
-        send("Q.DONE q %s RESULT r", job.id);
+        send("Q.DONE q %s RESULT r DELIVERY %s", job.id, delivery);
         model.jobs.remove(job);
       }
     }
@@ -176,8 +212,9 @@ class JobGroupsModelTest {
   private void late(Job job) {
     long lease = millis();
     String reply = client.send("Q.EXTEND q " + job.id + " " + lease + " DELIVERY " + job.delivery);
-    assertThat(reply).startsWith(model.isFull(job.group) ? "-NOTLEASED" : ":");
-    if (!model.isFull(job.group)) {
+    boolean hasRoom = !model.isFull(job.group) && model.admits(job);
+    assertThat(reply).startsWith(hasRoom ? ":" : "-NOTLEASED");
+    if (hasRoom) {
       model.lease(job, model.now + lease);
       job.deliveries = Math.max(1, job.deliveries);
       overtaken.clear();
@@ -199,6 +236,7 @@ class JobGroupsModelTest {
         assertThat(send("Q.PEEK q GROUP %s STATE FINISHED", group)).isEqualTo("[]");
         model.jobs.removeAll(erased);
         model.pauseEnds.remove(group);
+        model.own(group).clear();
       }
       case 1, 2 -> {
         List<Job> woken =
@@ -268,6 +306,32 @@ class JobGroupsModelTest {
     }
   }
 
+  private void changePlan(String group) {
+    overtaken.clear();
+    int n = random.nextInt(4);
+    switch (random.nextInt(10)) {
+      case 0 -> {
+        send("Q.ALTERGROUP q %s RESET", group);
+        model.own(group).clear();
+      }
+      case 1 -> {
+        send("Q.ALTER q GROUPACTIVE %d", n);
+        model.active = n;
+      }
+      case 2 -> send("Q.ALTER q %s", scheduler.costRate(n < 2 ? 0 : 8L * n));
+      case 3 -> alterGroup(group, "GROUPLEASED", n);
+      case 4 -> alterGroup(group, "GROUPSIZE", 3 * n);
+      case 5, 6 -> alterGroup(group, "GROUPACTIVE", n);
+      default -> alterGroup(group, "WEIGHT", n + 1);
+    }
+    model.limitsChanged();
+  }
+
+  private void alterGroup(String group, String option, int value) {
+    send("Q.ALTERGROUP q %s %s %d", group, option, value);
+    model.own(group).put(option, value);
+  }
+
   /** Only a FIFO queue has one order of a group's jobs with any limit. */
   private void alter() {
     if (model.order == QueueOrder.FIFO) {
@@ -279,6 +343,7 @@ class JobGroupsModelTest {
     send("Q.ALTER q GROUPLEASED %d GROUPDEAD %s", model.limit, model.holds ? "HOLD" : "SKIP");
     model.size = List.of(0, 2, 5).get(random.nextInt(3));
     send("Q.ALTER q GROUPSIZE %d", model.size);
+    model.limitsChanged();
   }
 
   private void compare(String group) {
@@ -286,7 +351,18 @@ class JobGroupsModelTest {
     for (JobState state : JobState.values()) {
       assertThat(info).contains(state.label() + " :" + model.jobs(group, state).count() + " ");
     }
-    assertThat(peek(group, JobState.READY)).isEqualTo(ids(model.line(group)));
+    assertThat(field(info, "retrying")).isEqualTo(":" + model.retrying(group));
+    assertThat(field(info, "full")).isEqualTo(model.hasRoom(group) ? ":0" : ":1");
+    List<String> line = peek(group, JobState.READY);
+    if (model.countActive(group) > 0) {
+      assertThat(field(info, "active")).isEqualTo(":" + model.countActive(group));
+      List<String> others = ids(model.line(group).stream().filter(job -> !job.isActive).toList());
+      assertThat(line.stream().filter(others::contains)).containsExactlyElementsOf(others);
+      model.reorder(group, line);
+      assertThat(line).containsExactlyInAnyOrderElementsOf(ids(model.line(group)));
+    } else {
+      assertThat(line).isEqualTo(ids(model.line(group)));
+    }
     assertThat(peek(group, JobState.DEAD)).isEqualTo(ids(model.dead(group)));
     long size = model.jobs.stream().filter(job -> job.group.equals(group)).count();
     assertThat(send("INFO queues").contains("jobs=" + size + ",group=" + group))

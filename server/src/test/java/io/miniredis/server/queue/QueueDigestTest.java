@@ -36,6 +36,11 @@ class QueueDigestTest extends ChangeLogTestBase {
           a limit          | Q.PUT q p ID c MAXDELIVERIES ?                          | 5 | 6
           a group          | Q.PUT q p ID c GROUP ?                                  | x | y
           a group's size   | Q.ALTER q GROUPSIZE ?                                   | 0 | 5
+          a group's weight | Q.ALTERGROUP q g WEIGHT ?                               | 5 | 6
+          a cost           | Q.PUT q p ID c COST ?                                   | 5 | 6
+          the costs' window | Q.ALTER q COSTRATE ?; Q.GET q; Q.ALTER q COSTRATE 5    | 0 | 5
+          an active job    | Q.PURGE q; Q.PUT q p ID c GROUP g; Q.ALTER q GROUPLEASED 0 GROUPACTIVE ?; Q.GET q; Q.FAIL q c RELEASE; Q.ALTER q GROUPACTIVE 5 | 0 | 5
+          the turns        | Q.PURGE q; Q.ALTERGROUP q g WEIGHT ?; Q.PUT q p GROUP g; Q.PUT q p GROUP h; Q.GET q; Q.ALTERGROUP q g WEIGHT 5 | 2 | 3
           an id's group    | Q.ALTER q DEDUP 5000; Q.PUT q p ID c; Q.APPLY q IDGROUP c ? | x | y
           a result's group | Q.GET q; Q.DONE q a RESULT r; Q.APPLY q RESULTGROUP a ? | x | y
           a guard          | Q.APPLY q GUARD ?                                       | a | b

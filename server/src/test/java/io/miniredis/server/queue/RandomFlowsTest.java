@@ -36,6 +36,8 @@ class RandomFlowsTest extends ChangeLogTestBase {
               + " LEASE 20 BACKOFF 5 MAXDELIVERIES 2"
               + perhaps("DEADLETTER d")
               + perhaps("GROUPLEASED 2")
+              + perhaps("GROUPACTIVE 1")
+              + perhaps("COSTRATE 400 RATEWINDOW 20")
               + perhaps("GROUPRATE 2 GROUPWINDOW 40")
               + perhaps("MAXDEAD 2")
               + perhaps("MAXSIZE 2"));

@@ -41,7 +41,9 @@ class RandomQueueCommandsTest extends ChangeLogTestBase {
     send("COPY q kept"); // for the comparison with the replay
     local.advance(Duration.ofSeconds(10));
     local.advance(Duration.ofSeconds(10));
-    send("Q.ALTER q RATE 0 GROUPRATE 0 GROUPDEAD SKIP");
+    send("Q.ALTER q RATE 0 GROUPRATE 0 COSTRATE 0 GROUPDEAD SKIP");
+    send("Q.ALTERGROUP q a GROUPRATE 0");
+    send("Q.ALTERGROUP q b GROUPRATE 0");
     send("Q.RESUME q GROUP a");
     for (String queue : List.of("q", "d")) {
       send("Q.GET " + queue + " COUNT 1000 LEASE 0 NOWAIT");
@@ -52,13 +54,14 @@ class RandomQueueCommandsTest extends ChangeLogTestBase {
   private void step() {
     String id = "j" + random.nextInt(8);
     String change = perhaps("PRIORITY " + random.nextInt(3)) + perhaps("DELAY 9");
-    switch (random.nextInt(17)) {
+    switch (random.nextInt(18)) {
       case 0, 1, 2, 3 ->
           send(
               "Q.PUT q p"
                   + oneOf("", " ID " + id, " ID " + id + " REPLACE" + perhaps("RESET"))
                   + oneOf("", " GROUP a", " GROUP b")
                   + perhaps("TTL 30")
+                  + perhaps("COST " + random.nextInt(1, 9))
                   + perhaps("MAXDELIVERIES 3 TIMELIMIT 25")
                   + perhaps("HEADER from " + id)
                   + perhaps("TOKEN t" + random.nextInt())
@@ -74,8 +77,13 @@ class RandomQueueCommandsTest extends ChangeLogTestBase {
                   "Q.RETRY q ALL",
                   "Q.RETRY d ALL",
                   "Q.RETRY " + oneOf("q", "d") + " ALL GROUP a" + perhaps("ORIGIN q"),
-                  "Q.RETRY q ALL GROUP b WAKE",
+                  "Q.RETRY q ALL" + perhaps("GROUP b") + " WAKE",
                   "Q.RETRY " + oneOf("q ", "d ") + id + " PAYLOAD edited"));
+      case 17 ->
+          send(
+              "Q.ALTERGROUP q "
+                  + oneOf("a ", "b ")
+                  + oneOf("WEIGHT 3", "GROUPACTIVE 1", "GROUPLEASED 1", "GROUPRATE 1", "RESET"));
       case 13 -> changeTheWholeQueue();
       case 14 -> local.clock.adjust(Duration.ofHours(random.nextBoolean() ? 2 : -2));
       default -> local.advance(Duration.ofMillis(random.nextInt(20)));
@@ -129,6 +137,8 @@ class RandomQueueCommandsTest extends ChangeLogTestBase {
         + oneOf("0", "1", "1", "2")
         + " GROUPDEAD "
         + oneOf("SKIP", "HOLD")
+        + perhaps("GROUPACTIVE " + random.nextInt(3))
+        + perhaps("COSTRATE " + oneOf("0", "7") + " RATEWINDOW 25")
         + " DEDUP "
         + oneOf("0", "50");
   }

@@ -161,13 +161,14 @@ class SteppedRetryTest {
         .isEqualTo(":" + JOBS);
   }
 
-  @Test
-  void jobsThatFailAgainAreNotWokenTwice() {
+  @ParameterizedTest
+  @CsvSource({"GROUP g WAKE", "WAKE"})
+  void jobsThatFailAgainAreNotWokenTwice(String options) {
     send("Q.CREATE q GROUPLEASED 0 BACKOFF 60000 RESULTS 0");
     fail(_ -> " GROUP g", "");
     send("Q.PUT q x GROUP g ID scheduled DELAY 1000");
 
-    assertThat(inSteps("Q.RETRY q ALL GROUP g WAKE", () -> failTheReadyOnes("")))
+    assertThat(inSteps("Q.RETRY q ALL " + options, () -> failTheReadyOnes("")))
         .isEqualTo(":" + JOBS);
 
     failTheReadyOnes("");
@@ -179,7 +180,8 @@ class SteppedRetryTest {
   @CsvSource({
     "q ALL,              ORDER FIFO,                  ' DEAD'",
     "d ALL,              DEADLETTER d,                ' DEAD'",
-    "q ALL GROUP g WAKE, GROUPLEASED 0 BACKOFF 60000, ''"
+    "q ALL GROUP g WAKE, GROUPLEASED 0 BACKOFF 60000, ''",
+    "q ALL WAKE,         GROUPLEASED 0 BACKOFF 60000, ''"
   })
   void jobsMayMoveOrLeaveBetweenTwoSteps(String retry, String options, String how) {
     send("Q.CREATE q " + options);

@@ -123,6 +123,27 @@ class StoredDataTest {
     extended.forEach(cron -> assertThat(repeat(cron)).as(cron).isEqualTo("+OK"));
   }
 
+  @Test
+  void aGroupTakesWeightsAndCostsOnlyFromFeatureVersion3On() {
+    server.configure("--cluster-nodes", server.address(), "--cluster-max-feature-version", "2");
+    server.start(candidate);
+    assertThat(send("Q.MPUT q IDS 1 x VALUES 1 p")).doesNotStartWith("-");
+    List<String> lines =
+        List.of(
+            "Q.ALTERGROUP q g WEIGHT 2",
+            "Q.ALTER q GROUPACTIVE 1",
+            "Q.CREATE other COSTRATE 1",
+            "Q.PUT q p COST 2",
+            "Q.MPUT q COSTS 1 2 VALUES 1 p");
+    lines.forEach(line -> assertThat(send(line)).as(line).contains("needs feature version 3"));
+    assertThat(server.send("Q.APPLY", "q", "ATTRIBUTE", "x", "LIMITS", "0 0 2"))
+        .contains("needs feature version 3");
+
+    assertThat(send("CONFIG SET cluster-max-feature-version 3")).isEqualTo("+OK");
+    Await.patiently("version 3 is active", () -> send(lines.getFirst()).equals("+OK"));
+    lines.forEach(line -> assertThat(send(line)).as(line).doesNotStartWith("-"));
+  }
+
   private String repeat(String cron) {
     return server.send("Q.REPEAT", "q", "n", "CRON", cron, "p");
   }

@@ -26,6 +26,9 @@ public final class FeatureVersion {
   /** Every member can move waiting jobs to disk. */
   public static final int BACKLOG_ON_DISK = 3;
 
+  /** Job groups have limits and weights of their own, and jobs have costs. */
+  public static final int GROUP_SHARES = 3;
+
   /** The version of a node that has not been part of a deployment yet. */
   public static final int NONE = 0;
 

@@ -138,6 +138,11 @@ public final class OptionReader {
     return value;
   }
 
+  /** Passes over arguments that the caller reads by their indexes. */
+  public void skip(int count) {
+    at += count;
+  }
+
   /** Reads an argument as text. Bytes that are not UTF-8 are escaped, and so not lost. */
   public String next() {
     return text("");

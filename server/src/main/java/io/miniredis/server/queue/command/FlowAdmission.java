@@ -14,10 +14,8 @@ import io.miniredis.server.queue.value.jobs.QueueJob;
 import io.miniredis.server.queue.value.steps.DeferredGather;
 import io.miniredis.server.queue.value.steps.JobParent;
 import io.miniredis.server.value.bytes.Slice;
-import java.util.Collection;
-import java.util.Iterator;
+import java.util.Arrays;
 import java.util.Objects;
-import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,6 +29,10 @@ import org.slf4j.LoggerFactory;
  * other data leaves, unless plenty is left anyway. This is the dynamic threshold of Choudhury and
  * Hahne (1998) for the shared buffer of a switch. It needs no setting and no state across queues,
  * and the flows of one queue, even if they are stuck, always leave room for those of another.
+ *
+ * <p>The threshold applies to each job group with the memory that {@link HeldMemory} charges it. So
+ * the group that holds the memory stops first, and leaves room for those that hold little. {@link
+ * FlowSearch} finds their jobs.
  *
  * <p>As the memory shrinks, one {@link Stage} after the other stops, first those that are furthest
  * from a flow's end. The oldest flow is exempt from all of them, so it ends, frees its memory, and
@@ -115,7 +117,7 @@ final class FlowAdmission {
   private static final long TIGHT_MILLIS = 5000;
 
   private static final long UNSAFE_MILLIS = 30_000;
-  private static final int MAX_PASSED_OVER = 64; // jobs of one line, in the search for a delivery
+
   private static final int MAX_WOKEN = 100; // of one line, in one check
 
   private static final CommandError NO_MEMORY =
@@ -160,42 +162,27 @@ final class FlowAdmission {
       Call call, QueueValue queue, QueueJob job, Stage stage, long bytes) {
     long free = available(call, stage) - bytes;
     boolean fits = bytes == 0 || (free >= 0 && hasReserveLeft(call, stage));
-    QueueValue top = free >= plenty(call) ? null : queueOfRoot(call, queue, job);
-    FlowIndex flows = top == null ? null : top.flows().index();
-    JobParent parent = job.flow().parent();
-    QueueJob root = flows == null || parent == null ? job : flows.root(job.flow().number());
-    if (flows == null || root == null) {
+    Request request = free >= plenty(call) ? null : Request.of(call, queue, job, stage, bytes);
+    if (request == null) {
       return fits;
     }
+    FlowIndex flows = request.flows;
     if (!fits) {
       flows.noteExhaustion(call.monotonicMillis().now());
     }
-    QueueValue above = parent == null ? null : Flows.linked(call, parent.queue());
-    long held =
-        flows.heldBytes()
-            + heldBeside(flows, queue)
-            + (above == queue ? 0 : heldBeside(flows, above));
-    long kept =
-        Math.max(
-            keptFree(call, top, job, held),
-            Math.max(keptFree(call, above, job, held), keptFree(call, queue, job, held)));
-    boolean returns =
-        stage == Stage.RESUME || FlowIndex.wasDormant(job) || FlowIndex.wasDormant(root);
-    int quarters = returns ? stage.keptOnReturn() : stage.kept();
-    long needed = bytes + quarters * kept / 4;
-    if (!fits || (quarters * kept > 0 && free < quarters * kept / 4)) {
-      noteRefusal(call, queue, job, flows.stall(), needed, held);
+    long needed = bytes + request.kept;
+    if (!fits || !request.leavesKeptMemory()) {
+      noteRefusal(call, queue, job, flows.stall(), needed, request.held);
       return false;
     }
-
     boolean admits =
-        new Request(call, job, stage, bytes).isGranted(flows, root, held)
+        request.isGranted()
             || (stage.stores() && queue.hasLastLease(job)); // which the oldest flow may need
     if (stage.stores()) {
-      flows.noteStore(root, stage == Stage.RESULT ? bytes : 0, admits);
+      flows.noteStore(request.root, stage == Stage.RESULT ? bytes : 0, admits);
     }
     if (!admits) {
-      noteRefusal(call, queue, job, flows.stall(), needed, held);
+      noteRefusal(call, queue, job, flows.stall(), needed, request.held);
     } else if (stage.stores() || stage == Stage.CHILD) {
       flows.stall().end(); // the root's queue does not see the progress of grandchildren
     }
@@ -226,31 +213,105 @@ final class FlowAdmission {
     }
   }
 
-  /** A job's request to enter a stage while memory is scarce. */
-  private record Request(Call call, QueueJob job, Stage stage, long bytes) {
+  /**
+   * A job's request to enter a stage while memory is scarce.
+   *
+   * @param flows those of the queue of {@code root}
+   * @param held the memory that the competing flows use, in bytes
+   * @param charged the part of that which counts against the job's group
+   * @param kept the bytes that must stay free for dormant flows
+   */
+  private record Request(
+      Call call,
+      QueueJob job,
+      Stage stage,
+      long bytes,
+      FlowIndex flows,
+      QueueJob root,
+      long held,
+      long charged,
+      long kept) {
+    /** Returns null if the root of the job's flow is unknown, so that nothing holds it back. */
+    static @Nullable Request of(
+        Call call, QueueValue queue, QueueJob job, Stage stage, long bytes) {
+      QueueValue top = queueOfRoot(call, queue, job);
+      QueueJob root = top == null ? null : top.flows().index().rootOf(job);
+      if (top == null || root == null) {
+        return null;
+      }
+      FlowIndex flows = top.flows().index();
+      JobParent parent = job.flow().parent();
+      QueueValue above = parent == null ? null : Flows.linked(call, parent.queue());
+      long held = flows.heldBytes();
+      long charged = flows.heldByGroup().chargedTo(root);
+      for (QueueValue other : Arrays.asList(queue, above == queue ? null : above)) {
+        FlowIndex beside = other == null || other == top ? null : other.flowIndex();
+        held += beside == null ? 0 : beside.heldBytes();
+        charged += beside == null ? 0 : beside.heldByGroup().chargedTo(job);
+      }
+      long kept =
+          Math.max(
+              keptFree(call, top, job, held),
+              Math.max(keptFree(call, above, job, held), keptFree(call, queue, job, held)));
+      boolean returns =
+          stage == Stage.RESUME || FlowIndex.wasDormant(job) || FlowIndex.wasDormant(root);
+      int quarters = returns ? stage.keptOnReturn() : stage.kept();
+      return new Request(call, job, stage, bytes, flows, root, held, charged, quarters * kept / 4);
+    }
+
+    private long free() {
+      return available(call, stage) - bytes;
+    }
+
+    boolean leavesKeptMemory() {
+      return kept == 0 || free() >= kept;
+    }
+
     /**
      * Decides a request while memory is short. It is granted if enough stays free for its stage, or
-     * if the flow {@linkplain FlowIndex#takeTurn has precedence}. A child is also charged for the
-     * results that its siblings are expected to return.
-     *
-     * @param held the memory that the competing flows use, in bytes
+     * if the flow {@linkplain FlowIndex#takeTurn has precedence}.
      */
-    boolean isGranted(FlowIndex flows, QueueJob root, long held) {
-      boolean isResult = stage == Stage.RESULT;
-      QueueJob collector = stage == Stage.CHILD || isResult ? Flows.parentOf(call, job) : null;
+    boolean isGranted() {
+      QueueJob collector = collector();
       long known =
-          collector == null ? 0 : collector.flow().expectedResults(isResult ? bytes : 0, 0);
-      long guessed =
-          collector == null || isResult
-              ? known
-              : collector.flow().expectedResults(0, flows.lastResult());
-      long free = available(call, stage) - bytes;
-      long level = level(call, held + bytes + guessed) / 8 * stage.eighths;
+          collector == null
+              ? 0
+              : collector.flow().expectedResults(stage == Stage.RESULT ? bytes : 0, 0);
+      long guessed = guessed(collector);
       long now = call.monotonicMillis().now();
-      boolean mayDisplace = free >= level / 2 || (stage == Stage.RESUME && flows.isExhausted(now));
-      return free - guessed >= level
+      boolean mayDisplace =
+          free() >= threshold(guessed) / 2 || (stage == Stage.RESUME && flows.isExhausted(now));
+      return leavesEnough(guessed)
           || (flows.takeTurn(root, now, mayDisplace)
               && canEnd(call, stage, flows, collector == null ? job : collector, bytes + known));
+    }
+
+    /** Whether the request would wait for other flows. Unlike a decision, this records nothing. */
+    boolean wouldWait() {
+      return !leavesKeptMemory() || !(leavesEnough(guessed(collector())) || flows.hasTurn(root));
+    }
+
+    /** The parent that will store the job's result, in the stages that are charged for it. */
+    private @Nullable QueueJob collector() {
+      return stage == Stage.CHILD || stage == Stage.RESULT ? Flows.parentOf(call, job) : null;
+    }
+
+    /** A child is also charged for the results that its siblings are expected to return. */
+    private long guessed(@Nullable QueueJob collector) {
+      if (collector == null) {
+        return 0;
+      }
+      return stage == Stage.RESULT
+          ? collector.flow().expectedResults(bytes, 0)
+          : collector.flow().expectedResults(0, flows.lastResult());
+    }
+
+    private boolean leavesEnough(long guessed) {
+      return free() - guessed >= threshold(guessed);
+    }
+
+    private long threshold(long guessed) {
+      return level(call, charged + bytes + guessed) / 8 * stage.eighths;
     }
   }
 
@@ -270,7 +331,7 @@ final class FlowAdmission {
         || flows.hasWaitedInVain(patience, free, needed, call.monotonicMillis().now());
   }
 
-  private static @Nullable QueueValue queueOfRoot(Call call, QueueValue queue, QueueJob job) {
+  static @Nullable QueueValue queueOfRoot(Call call, QueueValue queue, QueueJob job) {
     JobParent parent = job.flow().parent();
     return parent == null ? queue : Flows.linked(call, parent.root());
   }
@@ -296,11 +357,6 @@ final class FlowAdmission {
             Math.min(flows.restingSize(), JobFlow.MAX_SIZE));
     return Math.min(
         kept, 8 * dormant); // those that have woken need not wait for a few that have not
-  }
-
-  private static long heldBeside(FlowIndex counted, @Nullable QueueValue queue) {
-    FlowIndex flows = queue == null ? null : queue.flowIndex();
-    return flows == null || flows == counted ? 0 : flows.heldBytes();
   }
 
   /**
@@ -362,8 +418,7 @@ final class FlowAdmission {
     if (flows == null || isUnlimited(call, queue)) {
       return first;
     }
-    QueueJob next =
-        first == null || mayDeliver(call, queue, first) ? first : outOfOrder(call, queue, flows);
+    QueueJob next = first == null ? null : new FlowSearch(call, queue, flows).delivery(first);
     if (next == null && first != null) {
       flows.holdDeliveries();
       call.resized(key); // sets the timer
@@ -373,50 +428,31 @@ final class FlowAdmission {
     return next;
   }
 
-  private static boolean mayDeliver(Call call, QueueValue queue, QueueJob job) {
+  static boolean mayDeliver(Call call, QueueValue queue, QueueJob job) {
+    return job.origin() != null || admits(call, queue, job, stageOfDelivery(job), 0);
+  }
+
+  /** Whether a ready job waits for memory, even if those of other groups are delivered. */
+  static boolean holdsBack(Call call, QueueValue queue, QueueJob job) {
+    if (job.origin() != null || isUnlimited(call, queue)) {
+      return false;
+    }
+    Request request = Request.of(call, queue, job, stageOfDelivery(job), 0);
+    return request != null && request.wouldWait();
+  }
+
+  /** Whether the group of a job's flow holds so much memory that it may begin no other. */
+  static boolean isGroupAtThreshold(Call call, QueueValue queue, QueueJob job) {
+    Request request = Request.of(call, queue, job, Stage.BEGIN, 0);
+    return request != null && !request.leavesEnough(0);
+  }
+
+  private static Stage stageOfDelivery(QueueJob job) {
     JobFlow flow = job.flow();
-    Stage fresh = flow.parent() == null ? Stage.BEGIN : Stage.CHILD;
-    boolean hasWoken = flow.open() != null || flow.deferred() != null;
-    return job.origin() != null || admits(call, queue, job, hasWoken ? Stage.RESUME : fresh, 0);
-  }
-
-  private static @Nullable QueueJob outOfOrder(Call call, QueueValue queue, FlowIndex flows) {
-    for (FlowIndex.Line line : flows.readyLines()) {
-      for (long flow : candidates(call, queue, line, 0)) {
-        QueueJob job = firstAdmitted(call, queue, line.from(flow));
-        if (job != null) {
-          return job;
-        }
-      }
+    if (flow.open() != null || flow.deferred() != null) {
+      return Stage.RESUME;
     }
-    QueueJob plain = queue.firstOutsideFlows();
-    return plain != null && mayDeliver(call, queue, plain) ? plain : null;
-  }
-
-  private static @Nullable QueueJob firstAdmitted(
-      Call call, QueueValue queue, Collection<QueueJob> ready) {
-    Iterator<QueueJob> jobs = ready.iterator();
-    for (int i = 0; i < MAX_PASSED_OVER && jobs.hasNext(); i++) {
-      QueueJob wanted = jobs.next();
-      QueueJob job = queue.deliverableFor(wanted);
-      if (job != null) {
-        return mayDeliver(call, queue, wanted) ? job : null;
-      }
-    }
-    return null;
-  }
-
-  /**
-   * Returns the numbers of the flows whose waiting jobs should be tried, in order: those that have
-   * priority for memory, and then the flow number {@code other}.
-   */
-  private static long[] candidates(Call call, QueueValue queue, FlowIndex.Line line, long other) {
-    QueueJob any = line.first();
-    QueueValue top = any == null ? null : queueOfRoot(call, queue, any);
-    FlowIndex flows = top == null ? null : top.flowIndex();
-    return LongStream.concat(
-            flows == null ? LongStream.empty() : flows.turns(), LongStream.of(other))
-        .toArray();
+    return flow.parent() == null ? Stage.BEGIN : Stage.CHILD;
   }
 
   // ---- gathers
@@ -517,28 +553,11 @@ final class FlowAdmission {
             call, queue, job, GatherTimeouts.continued(call, job, gather, gather.forMemory()));
         call.changed(1, QueueEvents.SUSPEND);
       } else {
-        wakeInTurn(call, queue, line, now);
-        return;
-      }
-    }
-  }
-
-  /**
-   * Wakes at most one parent that waits for memory, provided that its children now fit. Tries the
-   * flows that have priority first, and then the second flow in line, which may need less than the
-   * first.
-   */
-  private static void wakeInTurn(Call call, QueueValue queue, FlowIndex.Line line, long now) {
-    long first = Objects.requireNonNull(line.first()).flow().number();
-    for (long flow : candidates(call, queue, line, first + 1)) {
-      Collection<QueueJob> jobs = line.from(flow);
-      QueueJob job = jobs.isEmpty() ? null : jobs.iterator().next();
-      DeferredGather gather = job == null ? null : job.flow().deferred();
-      if (job != null
-          && gather != null
-          && admitsChildren(call, queue, job, gather.childrenBytes())) {
-        line.wakes(job, now);
-        Flows.wake(call, queue, job);
+        QueueJob other = new FlowSearch(call, queue, queue.flows().index()).gather(line);
+        if (other != null) {
+          line.wakes(other, now);
+          Flows.wake(call, queue, other);
+        }
         return;
       }
     }

@@ -5,6 +5,7 @@ import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.queue.value.QueueEvents;
 import io.miniredis.server.queue.value.QueueOperations;
 import io.miniredis.server.queue.value.QueueValue;
+import io.miniredis.server.queue.value.ResultWaiters;
 import io.miniredis.server.queue.value.jobs.FlowIndex;
 import io.miniredis.server.queue.value.jobs.JobFlow;
 import io.miniredis.server.queue.value.jobs.JobState;
@@ -273,6 +274,7 @@ final class Flows {
       byte @Nullable [] value) {
     long now = call.monotonicMillis().now();
     boolean wakes = QueueOperations.CHILD.apply(call, queue, parent, index, outcome, now, value);
+    ResultWaiters.wake(call, parent);
     call.changed(1, wakes ? QueueEvents.READY : QueueEvents.STEP);
   }
 

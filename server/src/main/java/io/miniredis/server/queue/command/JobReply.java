@@ -15,6 +15,7 @@ import io.miniredis.server.queue.value.jobs.JobProgress;
 import io.miniredis.server.queue.value.jobs.JobState;
 import io.miniredis.server.queue.value.jobs.QueueConsumer;
 import io.miniredis.server.queue.value.jobs.QueueJob;
+import io.miniredis.server.queue.value.jobs.WaitReason;
 import io.miniredis.server.queue.value.steps.DeferredGather;
 import io.miniredis.server.queue.value.steps.JobChildren;
 import io.miniredis.server.queue.value.steps.JobParent;
@@ -22,6 +23,7 @@ import io.miniredis.server.queue.value.steps.JobStep;
 import io.miniredis.server.value.bytes.Slice;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Writes the description of a job, for Q.JOB and similar commands. */
 final class JobReply {
@@ -30,11 +32,11 @@ final class JobReply {
   /**
    * Writes a job as a map: id, state, payload, deliveries, priority, when it was put (milliseconds
    * since the epoch), in how many milliseconds it becomes ready or its lease ends (-1 if neither),
-   * and the last error or nil. A job of a group also has group; if it is ready, the waits-for and
-   * blocked-by of that group, and if it is dead, perhaps holds-group. One with headers or limits
-   * has headers, maxdeliveries or timelimit; a dead letter has origin, the key of the queue that it
-   * comes from, origin-deliveries and origin-id. A leased job has consumer; {@link #history} has
-   * the rest.
+   * and the last error or nil. A job of a group also has group, and if it is dead, perhaps
+   * holds-group. A ready one that is held back has waits-for, and perhaps blocked-by. One with
+   * headers, limits or a cost has headers, maxdeliveries, timelimit or cost; a dead letter has
+   * origin, the key of the queue that it comes from, origin-deliveries and origin-id. A leased job
+   * has consumer; {@link #history} has the rest.
    */
   static void describe(Call call, QueueValue queue, QueueJob job) {
     fields(call, queue, job).end();
@@ -68,17 +70,20 @@ final class JobReply {
     JobGroup group = job.group();
     if (group != null) {
       map.put("group", group.name(text));
-      if (job.state() == JobState.READY) {
-        QGroups.describeWait(map, queue, group);
-      } else if (job.state() == JobState.DEAD && queue.holdsGroupIfDead(job)) {
-        map.put("holds-group", 1);
-      }
+    }
+    if (job.state() == JobState.READY) {
+      QGroups.describeWait(map, queue, group, waitsFor(call, queue, job));
+    } else if (job.state() == JobState.DEAD && queue.holdsGroupIfDead(job)) {
+      map.put("holds-group", 1);
     }
     if (job.limits().maxDeliveries() > 0) {
       map.put("maxdeliveries", job.limits().maxDeliveries());
     }
     if (job.limits().timeLimit() > 0) {
       map.put("timelimit", job.limits().timeLimit());
+    }
+    if (job.cost() > 1) {
+      map.put("cost", job.cost());
     }
     if (job.headers() != null) {
       headers(map.key("headers"), job);
@@ -97,8 +102,14 @@ final class JobReply {
     if (consumer != null) {
       map.put("consumer", consumer.name());
     }
-    history(call, map, job.putAt(), job.progress(), job.attempts());
+    history(call, map, job.putAt(), job.progressWithChildren(), job.attempts());
     return map;
+  }
+
+  /** Why a ready job is held back; null if it only awaits its turn. */
+  private static @Nullable WaitReason waitsFor(Call call, QueueValue queue, QueueJob job) {
+    WaitReason reason = queue.holdsBack(job);
+    return reason == null && FlowAdmission.holdsBack(call, queue, job) ? WaitReason.MEMORY : reason;
   }
 
   /**

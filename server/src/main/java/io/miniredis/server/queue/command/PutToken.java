@@ -33,7 +33,7 @@ final class PutToken {
   private final CRC32C checksum = new CRC32C();
   private ByteBuffer receipt = ByteBuffer.allocate(Integer.BYTES + RUN_BYTES);
   private int arg; // 0 if the put has no token
-  private int givenId; // the index of the id or the prefix, or 0
+  private int givenId; // the index of the id, the prefix or the list of ids, or 0
 
   void clear() {
     arg = 0;
@@ -84,6 +84,9 @@ final class PutToken {
     addNumber(put.values == 0 ? 0 : jobs);
     addNumber(put.priority);
     addArgument(call, put.id);
+    for (int i = 1; put.listsIds && i <= jobs; i++) {
+      addArgument(call, put.id + i);
+    }
     addArgument(call, put.group);
     for (int i = 0; i < jobs; i++) {
       addArgument(call, payloads + i);

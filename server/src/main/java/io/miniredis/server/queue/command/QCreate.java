@@ -33,7 +33,7 @@ final class QCreate implements Command {
           + " [DEDUP ms] [BACKOFF ms] [FACTOR f] [MAX ms] [RESULTS ms] [TIMELIMIT ms] [MAXLEASED n] [DEADAGE ms] [MAXDEAD n] [IDLE ms]"
           + " [RATE n] [RATEWINDOW ms] [GROUPRATE n] [GROUPWINDOW ms]"
           + " [HISTORYBYTES n] [JITTER percent]"
-          + " [GROUPLEASED n] [GROUPDEAD <SKIP | HOLD>] [GROUPSIZE n]";
+          + " [GROUPLEASED n] [GROUPDEAD <SKIP | HOLD>] [GROUPSIZE n] [GROUPACTIVE n] [COSTRATE n]";
 
   static final CommandSpec Q_CREATE =
       CommandSpec.queue("Q.CREATE", -2, "key " + OPTIONS + " [NX]")

@@ -115,6 +115,10 @@ final class QDone implements Command {
   private static void complete(Call call, QueueValue queue, List<QueueJob> jobs, int result) {
     long keptAt = keptAt(call, queue, jobs.size());
     QueueOperations.DONE.apply(call, queue, keptAt, jobs, result == 0 ? null : call.arg(result));
+    long now = keptAt == 0 ? call.monotonicMillis().now() : keptAt;
+    for (int i = 0; i < jobs.size(); i++) {
+      queue.completions().add(jobs.get(i), now);
+    }
     if (ResultWaiters.exist(call, 1)) {
       for (int i = 0; i < jobs.size(); i++) {
         ResultWaiters.wake(call, jobs.get(i));

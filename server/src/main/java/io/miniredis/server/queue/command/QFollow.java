@@ -12,8 +12,8 @@ import io.miniredis.server.queue.value.jobs.QueueJob;
 
 /**
  * Blocks until a job has another number of progress reports than the client has seen, or is dead or
- * finished. Then replies as Q.JOB does. Nil after the timeout in milliseconds (default 0: for
- * ever), in a transaction and in a script.
+ * finished. The end of a child counts as a report. Then replies as Q.JOB does. Nil after the
+ * timeout in milliseconds (default 0: for ever), in a transaction and in a script.
  *
  * <p>Checked in this order: the number, the timeout, whether the queue was deleted while the client
  * waited (NOQUEUE), that it exists (NOQUEUE) and is one, that the job is known (NORESULT).
@@ -22,6 +22,7 @@ final class QFollow implements Command {
   static final CommandSpec Q_FOLLOW =
       CommandSpec.queue("Q.FOLLOW", -4, "key id reports [TIMEOUT ms]")
           .reads(1)
+          .followsLinks()
           .flags(CommandFlag.BLOCKING, CommandFlag.FAST)
           .docs("0.1.0", "O(1)", "Blocks until a job reports progress or finishes.");
 
@@ -35,7 +36,9 @@ final class QFollow implements Command {
     long timeout = timed ? TimeoutArgument.millisArg(call, 5) : 0;
     QueueValue queue = QueueArguments.existingOrGone(call);
     QueueJob job = queue.find(call.arg(2));
-    if (job != null && job.state() != JobState.DEAD && job.progress().reports() == seen) {
+    if (job != null
+        && job.state() != JobState.DEAD
+        && job.progressWithChildren().reports() == seen) {
       call.block()
           .onKeys(1, 1, QueueValue.TYPE)
           .part(call.arg(2).toBytes())

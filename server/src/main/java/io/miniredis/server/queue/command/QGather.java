@@ -20,6 +20,7 @@ import io.miniredis.server.queue.value.jobs.JobOutcome;
 import io.miniredis.server.queue.value.jobs.JobState;
 import io.miniredis.server.queue.value.jobs.QueueFlows;
 import io.miniredis.server.queue.value.jobs.QueueJob;
+import io.miniredis.server.queue.value.options.JobLimits;
 import io.miniredis.server.queue.value.options.QueueOrder;
 import io.miniredis.server.queue.value.steps.ChildOutcome;
 import io.miniredis.server.queue.value.steps.DeferredGather;
@@ -36,8 +37,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Puts the children of a leased job, all or none, and suspends the job until none of them is
  * unfinished. They inherit its headers, its priority where their queue has priorities, and its
- * group where that does not order them. TIMEOUT, which starts when they are put, cancels those that
- * are unfinished by then.
+ * group where that does not order them, but not its cost. TIMEOUT, which starts when they are put,
+ * cancels those that are unfinished by then.
  *
  * <p>While a queue of the children is at its MAXSIZE or memory is short, the job is suspended
  * without them, and gathers again when {@link FlowAdmission} has woken it. {@link GatherTimeouts}
@@ -63,6 +64,8 @@ final class QGather implements Command {
    */
   private static final long CHILD_OVERHEAD = 480;
 
+  private static final long COST_OVERHEAD = 128;
+
   private static final CommandError NO_LEASES =
       CommandError.of(
           "ERR the queue of the children has LEASE 0, so they would be done before they have run");
@@ -77,6 +80,7 @@ final class QGather implements Command {
               "Q.GATHER",
               -10,
               "key id name DELIVERY n INTO destination [GROUP name] [PRIORITY p]"
+                  + " [COST n | COSTS count [cost [cost ...]]]"
                   + " [HEADER name value [HEADER name value ...]]"
                   + " <VALUES count [payload [payload ...]] | DIGESTS count [digest [digest ...]]>"
                   + " [INTO destination [argument [argument ...]]] [TIMEOUT ms]")
@@ -279,7 +283,8 @@ final class QGather implements Command {
           call.length(1)
               + call.length(2)
               + 3L * call.length(section.key())
-              + group(section).length();
+              + group(section).length()
+              + (section.costs().isGiven() ? COST_OVERHEAD : 0);
       return missing(section) * (CHILD_OVERHEAD + texts + (headers == null ? 0 : headers.length));
     }
 
@@ -424,6 +429,11 @@ final class QGather implements Command {
           if (headers != null) {
             QueueOperations.ATTRIBUTE.apply(
                 other, 1, target, child, JobAttribute.HEADERS, Slice.of(headers));
+          }
+          int cost = section.costs().of(call, i - section.first());
+          if (cost > 1) {
+            QueueOperations.ATTRIBUTE.apply(
+                other, 1, target, child, JobAttribute.LIMITS, new JobLimits(0, 0, cost).text());
           }
         } else if (child.state() == JobState.DEAD) {
           Slice from = former == null ? null : stepToRepeat(former, child);

@@ -25,6 +25,8 @@ final class QGatherOptions {
   static final KeySpec.Option[] WORDS = {
     new KeySpec.Option("GROUP", 1),
     new KeySpec.Option("PRIORITY", 1),
+    new KeySpec.Option("COST", 1),
+    new KeySpec.Option("COSTS", KeySpec.Option.COUNTED),
     new KeySpec.Option("HEADER", 2),
     new KeySpec.Option("VALUES", KeySpec.Option.COUNTED),
     new KeySpec.Option("DIGESTS", KeySpec.Option.COUNTED),
@@ -46,7 +48,14 @@ final class QGatherOptions {
    * @param first the position of the clause's first child among all children of the gather
    */
   record Section(
-      int key, int group, int priority, List<Integer> headers, int payloads, int first, int count) {
+      int key,
+      int group,
+      int priority,
+      List<Integer> headers,
+      JobCosts costs,
+      int payloads,
+      int first,
+      int count) {
     Slice payload(Call call, int position) {
       return call.arg(payloads + position - first);
     }
@@ -138,6 +147,7 @@ final class QGatherOptions {
     int group = 0;
     int priority = 0;
     List<Integer> headers = new ArrayList<>();
+    JobCosts costs = new JobCosts();
     OptionReader options = call.options(into + 2);
     while (options.hasNext()) {
       if (options.option("GROUP")) {
@@ -161,12 +171,13 @@ final class QGatherOptions {
         if (n > JobChildren.MAX_COUNT - count) {
           throw TOO_MANY;
         }
+        costs.checkCount(call, n);
         if (n > 0) {
-          sections.add(new Section(into + 1, group, priority, headers, payloads, count, n));
+          sections.add(new Section(into + 1, group, priority, headers, costs, payloads, count, n));
         }
         count += n;
         return payloads + n;
-      } else {
+      } else if (!costs.accept(call, options, true)) {
         throw QueueArguments.unexpected(options.word());
       }
     }

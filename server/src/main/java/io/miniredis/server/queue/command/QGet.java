@@ -42,8 +42,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>FULL adds to each job the milliseconds of its lease, an array with the names and values of its
  * headers, the ordinal of its {@link JobIsolation}, and its group or nil. CONSUMER is the
- * {@linkplain ConsumerName name} for Q.INFO. A job that RATE, its group, its isolation or {@link
- * FlowAdmission} holds back counts as absent.
+ * {@linkplain ConsumerName name} for Q.INFO. A job that RATE, COSTRATE, its group, its isolation or
+ * {@link FlowAdmission} holds back counts as absent.
  *
  * <p>PREFETCH adds up to that many jobs which will wait in the worker, and ends at the first that
  * {@linkplain QueueValue#mayWaitInWorker must not}, at 1 MiB, or if flows are short of memory. A
@@ -244,12 +244,12 @@ final class QGet implements Command {
         break;
       }
     }
-    if (queue.isThrottled()
+    if ((queue.isThrottled() || (first != null && !queue.affords(first)))
         && !call.block().hasEarlierWaiters(key, QueueValue.TYPE, QueueValue.GET)) {
       // the timer that slides the rate limit's window may be late
       QueueTimedWork.relaxLimits(call, key, queue, call.monotonicMillis().now());
     }
-    return queue.isOpen() ? first : null;
+    return first != null && queue.isOpen() && queue.affords(first) ? first : null;
   }
 
   /** Whether the queue must wait for the end of a lease before it takes more jobs from the disk. */
@@ -337,6 +337,7 @@ final class QGet implements Command {
       queue.fetchedBy(job, call.session().id());
       if (lease == 0) {
         ResultWaiters.wake(call, key, job);
+        queue.completions().add(job, now);
       }
       reply(call, key, job, options, lease);
       if (undo != null) {

@@ -5,6 +5,7 @@ import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.Command;
 import io.miniredis.server.engine.spec.CommandSpec;
 import io.miniredis.server.queue.value.QueueValue;
+import io.miniredis.server.queue.value.jobs.WaitReason;
 import io.miniredis.server.value.bytes.Slice;
 import java.util.function.Supplier;
 
@@ -55,7 +56,7 @@ final class QInfo implements Command {
     reply.put("waiting-puts", QueueCapacity.waitingPuts(call));
     reply.put("waiting-joins", call.block().waiting(1, QueueValue.TYPE, QueueValue.JOIN));
     QueueInfoReply.ends(reply, call, queue);
-    reply.put("throttled", queue.isThrottled() ? 1 : 0);
+    reply.put("throttled", queue.isThrottled() || queue.waitsFor() == WaitReason.COST ? 1 : 0);
     if (queue.pauseEnd() != 0) {
       reply.put("resumes-in", Math.max(0, queue.pauseEnd() - call.monotonicMillis().now()));
     }

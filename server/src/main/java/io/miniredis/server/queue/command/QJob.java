@@ -20,6 +20,7 @@ final class QJob implements Command {
   static final CommandSpec Q_JOB =
       CommandSpec.queue("Q.JOB", -3, "key id [WITHDIGEST]")
           .reads(1)
+          .followsLinks()
           .fast()
           .docs("0.1.0", "O(1)", "Describes a job.");
 

@@ -17,14 +17,16 @@ import java.nio.ByteBuffer;
  * room for all, as Q.PUT does, and later producers wait after it. A batch larger than MAXSIZE is an
  * error at once (BATCHTOOLARGE).
  *
- * <p>With IDPREFIX the ids are the prefix and the index of the job, from 0. If one of them is
- * taken, the reply is 0. TOKEN, FOLLOWUP, FORCE and DRYRUN are as in Q.PUT.
+ * <p>With IDPREFIX the ids are the prefix and the index of the job, from 0; IDS lists them. If one
+ * of them is taken, the reply is 0. COST is the cost of each job, and COSTS lists them. TOKEN,
+ * FOLLOWUP, FORCE and DRYRUN are as in Q.PUT.
  *
  * <p>Checked in this order: the right to put jobs (NOPERM), the options in their order, the number
- * of payloads, whether the queue was deleted while the client waited (NOQUEUE), the key's type, the
- * token, the ids, that new names are UTF-8, that it is not shut down (QUEUESHUTDOWN), that it has
- * priorities if one is given, that the batch is not larger than MAXSIZE or GROUPSIZE, that there is
- * room in the queue, and in the share of memory for waiting jobs (OOM).
+ * of payloads, costs and ids, that no id is repeated, whether the queue was deleted while the
+ * client waited (NOQUEUE), the key's type, the token, the ids, that new names are UTF-8, that it is
+ * not shut down (QUEUESHUTDOWN), that it has priorities if one is given, that the batch is not
+ * larger than MAXSIZE or GROUPSIZE, that there is room in the queue, and in the share of memory for
+ * waiting jobs (OOM).
  */
 final class QMPut implements Command {
   static final CommandError COUNT =
@@ -34,8 +36,8 @@ final class QMPut implements Command {
       CommandSpec.queue(
               "Q.MPUT",
               -5,
-              "key [PRIORITY p] [DELAY ms | AT unix-time-ms] [IDPREFIX prefix] [GROUP name] [TTL ms]"
-                  + " [MAXDELIVERIES n] [TIMELIMIT ms]"
+              "key [PRIORITY p] [DELAY ms | AT unix-time-ms] [IDPREFIX prefix | IDS n id [id ...]] [GROUP name] [TTL ms]"
+                  + " [MAXDELIVERIES n] [TIMELIMIT ms] [COST n | COSTS n cost [cost ...]]"
                   + " [HEADER name value [HEADER name value ...]] [TOKEN token] [FOLLOWUP] [BYJOB id] [FORCE]"
                   + " [TIMEOUT ms | NOWAIT | DRYRUN] VALUES n payload [payload ...]")
           .insertsInto(1)
@@ -65,6 +67,7 @@ final class QMPut implements Command {
     if (call.longArg(options.values) != n || n == 0) {
       throw COUNT;
     }
+    options.checkLists(call, n);
     if (call.block().isValueLost()) {
       throw QueueErrors.GONE;
     }
@@ -97,7 +100,7 @@ final class QMPut implements Command {
     Slice id = call.scratch();
     for (int i = 0; i < n; i++) {
       Slice given = options.id == 0 ? null : options.idInBatch(call, i);
-      QueueJob job = options.put(call, target, given, call.arg(first + i), due, now);
+      QueueJob job = options.put(call, target, given, call.arg(first + i), i, due, now);
       job.id(id);
       call.reply(id);
     }

@@ -32,6 +32,7 @@ final class QPeek implements Command {
               "key [CURSOR cursor [ORIGIN queue] [MATCH pattern] [COUNT count] [WITHDETAILS | WITHDIGESTS]]"
                   + " [GROUP name] [STATE <READY | DELAYED | LEASED | SUSPENDED | DEAD | FINISHED>] [start count]")
           .reads(1)
+          .followsLinks()
           .docs(
               "0.1.0",
               "O(S+C) for a start of S and C jobs; O(N log N) for N delayed and leased ones, or N of a GROUP; O(1) for a step with CURSOR",

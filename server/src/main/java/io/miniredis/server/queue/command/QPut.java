@@ -32,7 +32,8 @@ import java.nio.ByteBuffer;
  *
  * <p>With TTL the job is dropped unless it was delivered within that many milliseconds. Each HEADER
  * stays with the job, apart from its payload. MAXDELIVERIES and TIMELIMIT override the queue's
- * options for this job. AT is the delay as a Unix time in milliseconds.
+ * options for this job. COST is what each delivery counts for COSTRATE. AT is the delay as a Unix
+ * time in milliseconds.
  *
  * <p>A put with the {@linkplain PutToken TOKEN} of an earlier one changes nothing, and gets the
  * same reply; it is an error if its payload, id, group or priority differs. FOLLOWUP marks the put
@@ -51,7 +52,7 @@ final class QPut implements Command {
               -3,
               "key payload [PRIORITY p] [DELAY ms | AT unix-time-ms] [ID id [REPLACE [MAXDELAY ms] [RESET]]]"
                   + " [GROUP name] [TTL ms]"
-                  + " [MAXDELIVERIES n] [TIMELIMIT ms]"
+                  + " [MAXDELIVERIES n] [TIMELIMIT ms] [COST n]"
                   + " [HEADER name value [HEADER name value ...]] [TOKEN token] [FOLLOWUP] [BYJOB id] [FORCE]"
                   + " [TIMEOUT ms | NOWAIT | DRYRUN]")
           .insertsInto(1)
@@ -113,7 +114,7 @@ final class QPut implements Command {
 
     QueueValue target = queue == null ? QCreate.implicitly(call) : queue;
     long due = replaced == null ? options.due(call) : options.due(call, replaced);
-    QueueJob job = options.put(call, target, id, call.arg(2), due, now);
+    QueueJob job = options.put(call, target, id, call.arg(2), 0, due, now);
     options.token.keep(call, target, now);
     call.reply(job.id(call.scratch()));
     call.changed(1, QueueEvents.PUT); // wakes a consumer that is blocked in Q.GET

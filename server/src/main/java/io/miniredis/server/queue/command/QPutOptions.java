@@ -6,6 +6,7 @@ import io.miniredis.server.engine.clock.MonotonicMillis;
 import io.miniredis.server.engine.spec.CommandError;
 import io.miniredis.server.engine.spec.FeatureVersion;
 import io.miniredis.server.engine.spec.OptionReader;
+import io.miniredis.server.queue.value.OperationReader;
 import io.miniredis.server.queue.value.QueueOperations;
 import io.miniredis.server.queue.value.QueueValue;
 import io.miniredis.server.queue.value.jobs.JobAttribute;
@@ -17,6 +18,8 @@ import io.miniredis.server.queue.value.options.QueueOrder;
 import io.miniredis.server.value.bytes.Slice;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** The options of Q.PUT and Q.MPUT. */
@@ -27,12 +30,16 @@ final class QPutOptions {
 
   private static final int PUT_BYTES = 64; // of a put in the log, without payload and id
   private static final int JOB_BYTES = 96; // on the heap, without its payload
+  private static final int SORTED_ID_BYTES = 64; // a slice and its entry in a tree
   private static final int MAX_PREFIX_LENGTH = 500;
   private static final CommandError PREFIX =
       CommandError.of(
           "ERR IDPREFIX must have from 1 to "
               + MAX_PREFIX_LENGTH
               + " bytes, and must not be a number");
+
+  private static final CommandError ID_COUNT =
+      CommandError.of("ERR IDS must be followed by a count and one id for each payload");
 
   /**
    * The estimated bytes of an attribute apart from its value, both on the heap and in the change
@@ -41,9 +48,13 @@ final class QPutOptions {
   private static final long ATTRIBUTE_OVERHEAD = 128;
 
   final PutToken token = new PutToken();
+  private final JobCosts costs = new JobCosts();
 
-  /** The argument index of ID, or of IDPREFIX in a batch; 0 if absent. */
+  /** The argument index of ID, or in a batch of IDPREFIX or the count of IDS; 0 if absent. */
   int id;
+
+  /** Whether a batch has IDS. */
+  boolean listsIds;
 
   /** The argument index of the group's name; 0 if absent. */
   int group;
@@ -135,6 +146,8 @@ final class QPutOptions {
 
   private void clear() {
     token.clear();
+    costs.clear();
+    listsIds = false;
     followUp = false;
     force = false;
     dryRun = false;
@@ -200,7 +213,13 @@ final class QPutOptions {
       call.requireFeatures(FeatureVersion.JOB_GROUP_LIMITS, "BYJOB");
     } else if (options.accept("FORCE")) {
       force = true;
-    } else if (batch && options.option("IDPREFIX")) {
+    } else if (batch && id == 0 && options.option("IDS")) {
+      id = options.value();
+      listsIds = true;
+      for (int i = QueueArguments.skipList(call, options, ID_COUNT); i > 0; i--) {
+        checkId(call, id + i);
+      }
+    } else if (batch && !listsIds && options.option("IDPREFIX")) {
       id = options.value();
       checkPrefix(call.arg(id));
     } else if (!batch && options.option("ID")) {
@@ -214,7 +233,7 @@ final class QPutOptions {
       maxDelay = QueueArguments.millis(call, options.value(), "MAXDELAY", 1);
     } else if (batch && options.option("VALUES")) {
       values = options.value();
-    } else {
+    } else if (!costs.accept(call, options, batch)) {
       throw QueueArguments.unexpected(options.word());
     }
   }
@@ -242,9 +261,11 @@ final class QPutOptions {
   /** Reserves memory for what each job of a batch has besides its payload, such as its headers. */
   void reserveBatch(Call call, long jobs) {
     int headerBytes = headers == null ? 0 : headers.position();
-    int attributes = (headerBytes > 0 ? 1 : 0) + (maxDeliveries > 0 || timeLimit > 0 ? 1 : 0);
+    int attributes =
+        (headerBytes > 0 ? 1 : 0) + (maxDeliveries > 0 || timeLimit > 0 || costs.isGiven() ? 1 : 0);
     attributes += (group > 0 ? 1 : 0) + (ttl > 0 ? 1 : 0);
-    long idBytes = id == 0 ? 0 : call.length(id);
+    long idBytes =
+        id == 0 ? 0 : listsIds ? Math.ceilDiv(lengthOfIds(call, jobs), jobs) : call.length(id);
     long each = attributes * ATTRIBUTE_OVERHEAD + headerBytes + idBytes;
     long groupBytes = group > 0 ? call.length(group) : 0;
     long remembered = id == 0 ? 0 : idBytes + groupBytes; // DEDUP keeps a copy of both
@@ -268,8 +289,38 @@ final class QPutOptions {
     }
   }
 
-  /** The id of a job of a batch with IDPREFIX. */
+  private long lengthOfIds(Call call, long jobs) {
+    long length = 0;
+    for (int i = 1; i <= jobs; i++) {
+      length += call.length(id + i);
+    }
+    return length;
+  }
+
+  /** Checks that COSTS and IDS have one value for each job of a batch, and that the ids differ. */
+  void checkLists(Call call, int jobs) {
+    costs.checkCount(call, jobs);
+    if (!listsIds) {
+      return;
+    }
+    if (call.longArg(id) != jobs) {
+      throw ID_COUNT;
+    }
+    call.memory().reserveWorking((long) SORTED_ID_BYTES * jobs);
+    Set<Slice> seen = new TreeSet<>(Slice::compare);
+    for (int i = 0; i < jobs; i++) {
+      Slice each = idInBatch(call, i);
+      if (!seen.add(each)) {
+        throw CommandError.of("ERR IDS has the id " + OperationReader.shortened(each) + " twice");
+      }
+    }
+  }
+
+  /** The id of a job of a batch with IDPREFIX or IDS. */
   Slice idInBatch(Call call, int index) {
+    if (listsIds) {
+      return call.arg(id + 1 + index, new Slice());
+    }
     return Slice.of((call.arg(id).toString() + index).getBytes(StandardCharsets.ISO_8859_1));
   }
 
@@ -293,7 +344,7 @@ final class QPutOptions {
   private void checkNewIds(Call call, @Nullable QueueValue queue, long now) {
     if (values == 0) {
       NewNames.checkId(queue, call.arg(id), now);
-    } else if (!call.arg(id).isUtf8()) {
+    } else if (listsIds || !call.arg(id).isUtf8()) {
       for (int i = 0; values + 1 + i < call.argc(); i++) {
         NewNames.checkId(queue, idInBatch(call, i), now);
       }
@@ -335,9 +386,19 @@ final class QPutOptions {
     return reset ? due : Math.max(due, replaced.heldUntil());
   }
 
-  /** Puts a job with these options. */
+  /**
+   * Puts a job with these options.
+   *
+   * @param index its position in a batch
+   */
   QueueJob put(
-      Call call, QueueValue queue, @Nullable Slice jobId, Slice payload, long due, long now) {
+      Call call,
+      QueueValue queue,
+      @Nullable Slice jobId,
+      Slice payload,
+      int index,
+      long due,
+      long now) {
     QueueJob former = jobId == null ? null : queue.find(jobId);
     boolean hasLateWorker = former != null && former.hasLostLease();
     Slice keptGroup = former == null || group > 0 ? null : groupOfSuccessor(former);
@@ -356,9 +417,15 @@ final class QPutOptions {
       Slice packed = new Slice().wrap(headers.array(), 0, headers.position());
       QueueOperations.ATTRIBUTE.apply(call, 1, queue, job, JobAttribute.HEADERS, packed);
     }
-    if (maxDeliveries > 0 || timeLimit > 0) {
+    int cost = costs.of(call, index);
+    if (maxDeliveries > 0 || timeLimit > 0 || cost > 1) {
       QueueOperations.ATTRIBUTE.apply(
-          call, 1, queue, job, JobAttribute.LIMITS, new JobLimits(maxDeliveries, timeLimit).text());
+          call,
+          1,
+          queue,
+          job,
+          JobAttribute.LIMITS,
+          new JobLimits(maxDeliveries, timeLimit, cost).text());
     }
     if (ttl > 0) {
       Slice expiry = new Slice().number(call.monotonicMillis().after(ttl));

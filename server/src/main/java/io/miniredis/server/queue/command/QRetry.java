@@ -18,7 +18,7 @@ import java.util.List;
  * digest}.
  *
  * <p>GROUP restricts ALL to one job group, in the order of the deaths, and ORIGIN to the letters of
- * one queue. WAKE retries no dead job, but ends the backoff of the group's failed ones.
+ * one queue. WAKE retries no dead job, but ends the backoff of the failed ones.
  *
  * <p>With FROM, a dead job runs that step and the later ones again; with ALL, each job that has
  * died in that step. Without FROM, a job that has died of a step whose outcome is final, or of such
@@ -38,7 +38,7 @@ final class QRetry implements Command {
       CommandSpec.queue(
               "Q.RETRY",
               -3,
-              "key <id [FROM step] [PAYLOAD payload] [IFDEQ digest] | ALL [GROUP name [WAKE]] [ORIGIN queue] [FROM step]>")
+              "key <id [FROM step] [PAYLOAD payload] [IFDEQ digest] | ALL [GROUP name] [WAKE] [ORIGIN queue] [FROM step]>")
           .updates(1)
           .locksAll() // letters come from any queue
           .docs(

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 final class QRetryOptions {
   private static final CommandError NEEDS_ALL = CommandError.of("ERR GROUP and ORIGIN need ALL");
   private static final CommandError WAKE =
-      CommandError.of("ERR WAKE needs ALL and a GROUP, and takes neither ORIGIN nor FROM");
+      CommandError.of("ERR WAKE needs ALL, and takes neither ORIGIN nor FROM");
 
   final boolean all;
   @Nullable Slice payload;
@@ -32,7 +32,7 @@ final class QRetryOptions {
     if ((payload != null || digest != null) && all) {
       throw CommandError.SYNTAX;
     }
-    if (wakes && (!all || group == null || origin != null || step != null)) {
+    if (wakes && (!all || origin != null || step != null)) {
       throw WAKE;
     }
     if (group != null || origin != null) {

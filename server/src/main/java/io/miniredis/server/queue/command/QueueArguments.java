@@ -4,6 +4,7 @@ import io.miniredis.protocol.Numbers;
 import io.miniredis.server.engine.Call;
 import io.miniredis.server.engine.Right;
 import io.miniredis.server.engine.spec.CommandError;
+import io.miniredis.server.engine.spec.OptionReader;
 import io.miniredis.server.engine.spec.StableErrors;
 import io.miniredis.server.queue.value.OperationReader;
 import io.miniredis.server.queue.value.QueueValue;
@@ -87,6 +88,17 @@ final class QueueArguments {
       throw CommandError.of("ERR " + name + " must be an integer");
     }
     return value;
+  }
+
+  /**
+   * Passes over the values of an option that has just been read with their count, and returns that.
+   *
+   * @param wrong the error if fewer follow
+   */
+  static int skipList(Call call, OptionReader options, CommandError wrong) {
+    int count = (int) call.longArg(options.value(), 0, call.argc() - options.value() - 1L, wrong);
+    options.skip(count);
+    return count;
   }
 
   /** The error for an option that is unknown, lacks its value, or contradicts an earlier one. */

@@ -33,7 +33,7 @@ final class QueueCapacity {
     if (maxSize > 0 && jobs > maxSize) {
       throw QueueErrors.BATCH_TOO_LARGE;
     }
-    Slice group = put.group > 0 && queue.options().groupSize() > 0 ? call.arg(put.group) : null;
+    Slice group = put.group > 0 && queue.limitsGroupSizes() ? call.arg(put.group) : null;
     if (group != null
         && (!queue.fitsGroup(group, jobs) || isBehind(call, QueueValue.PUT_IN_GROUP, group))
         && !mustPass(call, queue, put)) {
@@ -52,7 +52,8 @@ final class QueueCapacity {
   }
 
   private static void waitForGroup(Call call, QueueValue queue, QPutOptions put, long jobs) {
-    if (jobs > queue.options().groupSize()) {
+    long size = queue.groupSize(queue.group(call.arg(put.group)));
+    if (size > 0 && jobs > size) {
       throw QueueErrors.BATCH_TOO_LARGE_FOR_GROUP;
     }
     Blocking wait = line(call, put, QueueErrors.GROUP_FULL);

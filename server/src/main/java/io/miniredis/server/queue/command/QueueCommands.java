@@ -13,6 +13,7 @@ public final class QueueCommands {
   public static List<CommandDefinition> all(Engine engine) {
     return List.of(
         command(QAlter.Q_ALTER, new QAlter()),
+        command(QAlterGroup.Q_ALTERGROUP, new QAlterGroup()),
         command(QApply.Q_APPLY, new QApply()),
         command(QAwait.Q_AWAIT, new QAwait()),
         command(QCancel.Q_CANCEL, new QCancel()),

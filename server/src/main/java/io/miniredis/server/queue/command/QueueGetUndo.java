@@ -8,6 +8,7 @@ import io.miniredis.server.queue.value.QueueValue;
 import io.miniredis.server.queue.value.jobs.JobAttribute;
 import io.miniredis.server.queue.value.jobs.JobState;
 import io.miniredis.server.queue.value.jobs.QueueJob;
+import io.miniredis.server.queue.value.options.JobLimits;
 import io.miniredis.server.value.HeapMeter;
 import io.miniredis.server.value.bytes.Slice;
 import java.util.ArrayList;
@@ -25,7 +26,8 @@ final class QueueGetUndo implements DeliveryUndo {
       long priority,
       long put,
       Slice group,
-      byte @Nullable [] headers) {}
+      byte @Nullable [] headers,
+      JobLimits limits) {}
 
   private static final Slice NOTHING = new Slice();
 
@@ -45,7 +47,8 @@ final class QueueGetUndo implements DeliveryUndo {
             job.priority(),
             job.putAt(),
             group == null ? NOTHING : group,
-            job.headers()));
+            job.headers(),
+            job.limits()));
   }
 
   @Override
@@ -81,6 +84,10 @@ final class QueueGetUndo implements DeliveryUndo {
         Slice headers = Slice.of(given.headers);
         QueueOperations.ATTRIBUTE.apply(
             call, given.key, queue, restored, JobAttribute.HEADERS, headers);
+      }
+      if (restored != null && !given.limits.isEmpty()) {
+        QueueOperations.ATTRIBUTE.apply(
+            call, given.key, queue, restored, JobAttribute.LIMITS, given.limits.text());
       }
       return;
     }

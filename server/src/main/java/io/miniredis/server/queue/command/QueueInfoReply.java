@@ -55,14 +55,15 @@ final class QueueInfoReply {
   }
 
   /**
-   * Writes the counts of all, paused and blocked job groups. If there are ready jobs but none can
-   * be delivered, adds the reason as {@code waits-for}, and {@code next-group} if a group is the
-   * cause.
+   * Writes the counts of all, paused, blocked and altered job groups. If there are ready jobs but
+   * none can be delivered, adds the reason as {@code waits-for}, and {@code next-group} if a group
+   * is the cause.
    */
   static void groups(ReplyMap map, QueueValue queue) {
     map.put("groups", queue.countGroups());
     map.put("groups-paused", queue.countPausedGroups());
     map.put("groups-held", queue.countHeldGroups());
+    putUnlessZero(map, "groups-altered", queue.countAlteredGroups());
     WaitReason reason = queue.waitsFor();
     if (reason != null) {
       map.put("waits-for", reason.label());

@@ -130,7 +130,7 @@ final class QueueTimedWork implements TimedWork {
   static void relaxLimits(Call call, int key, QueueValue queue, long now) {
     boolean frees = queue.endSpacing(now) && queue.canGet();
     if (frees || queue.isSlideDue(now)) {
-      frees |= queue.waitsFor() == WaitReason.RATE;
+      frees |= queue.waitsFor() == WaitReason.RATE || queue.waitsFor() == WaitReason.COST;
       QueueOperations.OfNumber move = frees ? QueueOperations.SLIDE : QueueOperations.LAPSE;
       move.apply(call, key, queue, now);
       call.changed(key, move.event);

@@ -10,7 +10,6 @@ import io.miniredis.server.queue.value.GroupOrder;
 import io.miniredis.server.queue.value.JobWalk;
 import io.miniredis.server.queue.value.LetterWalk;
 import io.miniredis.server.queue.value.QueueValue;
-import io.miniredis.server.queue.value.jobs.JobGroup;
 import io.miniredis.server.queue.value.jobs.JobOrigin;
 import io.miniredis.server.queue.value.jobs.JobState;
 import io.miniredis.server.queue.value.jobs.QueueJob;
@@ -19,7 +18,6 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -59,8 +57,7 @@ final class SteppedRetry {
   private SteppedRetry(Call call, QueueValue queue, QRetryOptions options) {
     this.queue = queue;
     if (options.wakes) {
-      JobGroup group = Objects.requireNonNull(queue.group(Objects.requireNonNull(options.group)));
-      BackoffWalk walk = new BackoffWalk(queue, group);
+      BackoffWalk walk = new BackoffWalk(queue, options.group);
       passes.add(new Pass(walk, walk::isEligible));
       return;
     }

@@ -1,7 +1,7 @@
 package io.miniredis.server.queue.value;
 
-import io.miniredis.server.queue.value.jobs.ColdGroup;
 import io.miniredis.server.queue.value.jobs.ColdJobs;
+import io.miniredis.server.queue.value.jobs.ColdOrder;
 import io.miniredis.server.queue.value.jobs.ColdRecord;
 import io.miniredis.server.queue.value.jobs.DelayedJobs;
 import io.miniredis.server.queue.value.jobs.JobGroup;
@@ -10,19 +10,20 @@ import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.cache.IndexKey;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Walks the delayed jobs of a group, for a caller that wakes the {@linkplain #isEligible eligible}
- * ones. It visits others too, so that no call reads more than one job from the disk.
+ * Walks the delayed jobs of a queue or a group, for a caller that wakes the {@linkplain #isEligible
+ * eligible} ones. It visits others too, so that no call reads more than one job from the disk.
  *
- * <p>A group keeps no order of its delayed jobs in memory. So a round takes those first, and then
- * the ones on disk by their times. A job that moves in between can miss a round, so rounds are
- * repeated until one finds no eligible job. One that has failed again is known by its number in the
- * {@link DelayedJobs}, or by being in the timer wheel after the first round.
+ * <p>A round takes the jobs in memory first, in no order, and then the ones on disk by their times.
+ * A job that moves in between can miss a round, so rounds are repeated until one finds no eligible
+ * job. One that has failed again is known by its number in the {@link DelayedJobs}, or by being in
+ * the timer wheel after the first round.
  */
 public final class BackoffWalk extends JobWalk {
-  private final Slice name;
+  private final @Nullable Slice name;
   private final @Nullable ColdJobs coldAtStart;
   private final long lastArrival;
   private final Deque<QueueJob> inMemory = new ArrayDeque<>();
@@ -30,12 +31,33 @@ public final class BackoffWalk extends JobWalk {
   private @Nullable QueueJob eligible;
   private boolean hasFound; // in this round
 
-  public BackoffWalk(QueueValue queue, JobGroup group) {
+  /**
+   * Begins a walk.
+   *
+   * @param group null for the whole queue
+   */
+  public BackoffWalk(QueueValue queue, @Nullable Slice group) {
     super(queue);
-    name = Slice.of(group.name(new Slice()).toBytes());
+    name = group == null ? null : Slice.of(group.toBytes());
     coldAtStart = jobs.cold;
     lastArrival = coldAtStart == null ? 0 : coldAtStart.delayed.lastArrival();
-    group.forEach(job -> addIf(job.awaitsRetry(), job));
+    forEachInMemory(job -> addIf(job.awaitsRetry(), job));
+  }
+
+  private void forEachInMemory(Consumer<QueueJob> visitor) {
+    if (name == null) {
+      jobs.forEach(visitor);
+    } else if (jobs.groups().find(name) instanceof JobGroup group) {
+      group.forEach(visitor);
+    }
+  }
+
+  private @Nullable ColdOrder onDisk() {
+    if (name == null) {
+      return jobs.cold == null ? null : jobs.cold.delayed.onDisk;
+    }
+    JobGroup group = jobs.groups().find(name);
+    return group == null || group.line.cold == null ? null : group.line.cold.delayed;
   }
 
   /** Whether the job that was just visited waits for its retry, and did when the walk began. */
@@ -50,9 +72,8 @@ public final class BackoffWalk extends JobWalk {
         return visit(job, DelayedJobs.arrivalOf(job));
       }
     }
-    JobGroup group = jobs.groups().find(name);
-    ColdGroup part = group == null ? null : group.line.cold;
-    IndexKey key = part == null ? null : part.delayed.after(passed);
+    ColdOrder delayed = onDisk();
+    IndexKey key = delayed == null ? null : delayed.after(passed);
     if (key == null || jobs.cold == null) {
       return null;
     }
@@ -74,11 +95,10 @@ public final class BackoffWalk extends JobWalk {
 
   @Override
   public boolean repeat() {
-    JobGroup group = jobs.cold == null ? null : jobs.groups().find(name);
-    if (group == null) {
+    if (jobs.cold == null) {
       return false;
     }
-    group.forEach(
+    forEachInMemory(
         job -> addIf(DelayedJobs.has(job) && qualifies(job, DelayedJobs.arrivalOf(job)), job));
     boolean repeats = hasFound || !inMemory.isEmpty();
     hasFound = false;

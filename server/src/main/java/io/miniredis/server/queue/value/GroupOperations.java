@@ -10,12 +10,13 @@ import io.miniredis.server.queue.value.history.JobHistory;
 import io.miniredis.server.queue.value.history.RecentIds;
 import io.miniredis.server.queue.value.jobs.JobAttribute;
 import io.miniredis.server.queue.value.jobs.QueueJob;
+import io.miniredis.server.queue.value.options.GroupSettings;
 import io.miniredis.server.value.bytes.Slice;
 import java.util.function.Function;
 
 /**
- * The operations of {@link FeatureVersion#JOB_GROUP_LIMITS}, which {@link QueueOperations}
- * registers: they erase a job group, and keep jobs and their ids from being lost.
+ * Operations that {@link QueueOperations} registers: they alter and erase a job group, and keep
+ * jobs and their ids from being lost.
  */
 public final class GroupOperations {
   private GroupOperations() {}
@@ -28,6 +29,28 @@ public final class GroupOperations {
     @Override
     public final int featureVersion() {
       return FeatureVersion.JOB_GROUP_LIMITS;
+    }
+  }
+
+  /** See {@link QueueOperations#ALTERGROUP}. */
+  public static final class Alter extends QueueOperation {
+    Alter() {
+      super("ALTERGROUP group settings", QueueEvents.ALTER);
+    }
+
+    @Override
+    public int featureVersion() {
+      return FeatureVersion.GROUP_SHARES;
+    }
+
+    public void apply(Call call, QueueValue queue, Slice group, GroupSettings settings) {
+      queue.alterGroup(group, settings);
+      begin(call, 1).text(group).text(settings.text()).end();
+    }
+
+    @Override
+    void replay(OperationReader in) {
+      apply(in.call(), in.queue(), in.text(), in.packed(GroupSettings::parse));
     }
   }
 

@@ -77,6 +77,9 @@ record JobPurge(QueueJobs jobs) {
     if (group.count(state) > 0) {
       group.forEach(new JobPager(state, 0, Long.MAX_VALUE, found::add));
     }
+    if (group.limitsActive()) { // which limit opens first decides which job is next
+      found.sort(QueueJob::compareIds);
+    }
     removeAll(found, visitor);
     return all;
   }

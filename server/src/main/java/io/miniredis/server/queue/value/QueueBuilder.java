@@ -12,6 +12,7 @@ import io.miniredis.server.queue.value.jobs.QueueJobs;
 import io.miniredis.server.queue.value.jobs.QueueStats;
 import io.miniredis.server.queue.value.jobs.QueueVisitor;
 import io.miniredis.server.queue.value.jobs.RepeatSchedule;
+import io.miniredis.server.queue.value.options.GroupSettings;
 import io.miniredis.server.queue.value.options.QueueOptions;
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.cache.Overflow;
@@ -220,7 +221,7 @@ final class QueueBuilder implements QueueVisitor {
   public void entry(QueueEntry kind, Slice key, Slice value, long time) {
     switch (kind) {
       case FINISHED -> queue.history.restoreFinished(key, value, time);
-      case RATE, GROUP_RATE -> queue.rates().restore(kind, key, value, time);
+      case RATE, COST_RATE, GROUP_RATE -> queue.rates().restore(kind, key, value, time);
       case RECENT_ID -> queue.history.ids().restore(key, value, time);
       case RESULT -> queue.history.results().restore(key, value, time);
       case ID_GROUP -> queue.history.ids().assignGroup(key, value);
@@ -243,6 +244,8 @@ final class QueueBuilder implements QueueVisitor {
       case ORPHANS -> queue.flows().restoreOrphans(value);
       case PAUSE_END -> queue.restorePauseEnd(time);
       case GROUP_PAUSE -> queue.pauseGroup(key, time);
+      case GROUP_SETTINGS -> queue.alterGroup(key, GroupSettings.parse(value));
+      case TURN_CLOCK -> queue.jobs.ready.turns().restoreClock(key, value);
       case GROUP_THROTTLE -> queue.throttleGroup(key, time);
       case UNREPEATED -> queue.repeats().rememberRemoved(key);
     }

@@ -108,7 +108,7 @@ public record QueueImage(QueueValue queue) {
         new ArrayList<>(jobs.byId.walk(job -> show(jobs, job, image)));
     JobGroups groups = queue.jobs.groupsIfAny();
     if (groups != null) {
-      tables.add(groups.walk(image));
+      tables.addAll(groups.walk(image));
     }
     tables.addAll(queue.history.walk(image));
     TableSnapshotIterator repeating = queue.repeats.walk(image);
@@ -146,6 +146,7 @@ public record QueueImage(QueueValue queue) {
 
   private void showHead(QueueVisitor image, int flags) {
     queue.showOwnFields(image, flags);
+    queue.jobs.ready.showTurns(image);
     if (queue.jobs.flows != null) {
       queue.jobs.flows.show(image);
     }

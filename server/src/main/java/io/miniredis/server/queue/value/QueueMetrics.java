@@ -47,6 +47,8 @@ public record QueueMetrics(
     long died,
     long stale,
     long busySince,
+    boolean paused,
+    CompletionTimes completions,
     List<Group> largest,
     List<Group> longestWaiting)
     implements PinnedValue.Metrics {
@@ -93,6 +95,8 @@ public record QueueMetrics(
         totals.dead(),
         totals.stale(),
         queue.lastDeliveryToBusyWorker(),
+        queue.isPaused(),
+        queue.completions().plus(new CompletionTimes()),
         groups == null ? List.of() : copies(groups.largest(TOP_GROUPS), now),
         groups == null ? List.of() : copies(groups.longestWaiting(TOP_GROUPS), now));
   }
@@ -138,6 +142,8 @@ public record QueueMetrics(
         died + other.died,
         stale + other.stale,
         Math.max(busySince, other.busySince),
+        paused || other.paused,
+        completions.plus(other.completions),
         List.of(),
         List.of());
   }

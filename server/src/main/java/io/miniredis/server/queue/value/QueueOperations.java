@@ -26,6 +26,7 @@ import io.miniredis.server.queue.value.jobs.QueueConsumer;
 import io.miniredis.server.queue.value.jobs.QueueEntry;
 import io.miniredis.server.queue.value.jobs.QueueJob;
 import io.miniredis.server.queue.value.jobs.RepeatSchedule;
+import io.miniredis.server.queue.value.options.JobLimits;
 import io.miniredis.server.queue.value.options.QueueOptions;
 import io.miniredis.server.value.bytes.Slice;
 import java.util.ArrayList;
@@ -207,8 +208,10 @@ public final class QueueOperations {
   public static final Attribute ATTRIBUTE = register(new Attribute());
 
   public static final class Attribute extends QueueOperation {
+    /** The others are set only by operations of their own, or by a load. */
     private static final JobAttribute[] NAMES =
-        EnumSet.complementOf(EnumSet.of(JobAttribute.GUARDED)) // it has an operation of its own
+        EnumSet.complementOf(
+                EnumSet.of(JobAttribute.GUARDED, JobAttribute.ACTIVE, JobAttribute.TURN))
             .toArray(JobAttribute[]::new);
 
     private Attribute() {
@@ -227,6 +230,9 @@ public final class QueueOperations {
       JobAttribute name = in.constant(NAMES);
       Slice value = in.text();
       try {
+        if (name == JobAttribute.LIMITS) {
+          in.call().requireFeatures(JobLimits.parse(value).featureVersion(), "COST");
+        }
         if (name == JobAttribute.ORIGIN) {
           Slice origin = Slice.of(JobOrigin.parse(value).key());
           in.call().permissions().require(origin, false, true);
@@ -410,6 +416,9 @@ public final class QueueOperations {
               "RESUMEGROUP group at",
               QueueEvents.RESUME,
               (queue, name, at) -> queue.resumeGroup(name)));
+
+  /** The settings of a group are replaced. */
+  public static final GroupOperations.Alter ALTERGROUP = register(new GroupOperations.Alter());
 
   /**
    * Advances the rate limit windows, so that older deliveries no longer count. Logged only while a

@@ -29,6 +29,8 @@ import io.miniredis.server.queue.value.jobs.QueueNode;
 import io.miniredis.server.queue.value.jobs.QueueStats;
 import io.miniredis.server.queue.value.jobs.QueueVisitor;
 import io.miniredis.server.queue.value.jobs.WaitReason;
+import io.miniredis.server.queue.value.options.GroupOption;
+import io.miniredis.server.queue.value.options.GroupSettings;
 import io.miniredis.server.queue.value.options.JobLimits;
 import io.miniredis.server.queue.value.options.QueueOption;
 import io.miniredis.server.queue.value.options.QueueOptions;
@@ -55,6 +57,7 @@ import java.util.Locale;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -90,7 +93,7 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
   public static final ModuleType MODULE_TYPE =
       new ModuleType(QueueFormat.MODULE, QueueDecoder::read);
 
-  private static final int OBJECT_BYTES = 736; // including options, counters and slices
+  private static final int OBJECT_BYTES = 776; // including options, counters and slices
 
   /** The longest time for which a worker keeps a job that it has not started. */
   private static final long WORKER_WAIT_MILLIS = 1000;
@@ -101,6 +104,7 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
   QueueJobs jobs;
   private long countedBacklog;
   final QueueStats totals;
+  private final CompletionTimes completions = new CompletionTimes();
   JobHistory history = new JobHistory();
   RepeatingJobRegistry repeats;
   @Nullable RateLimits rates; // created with the first counted delivery
@@ -201,6 +205,10 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
     return totals;
   }
 
+  public CompletionTimes completions() {
+    return completions;
+  }
+
   public int count(JobState state) {
     return jobs.count(state);
   }
@@ -235,7 +243,23 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
   /** Whether {@code more} jobs fit into a group within GROUPSIZE, counted as by {@link #fits}. */
   public boolean fitsGroup(Slice name, long more) {
     JobGroup group = group(name);
-    return (group == null ? 0 : group.backlog()) + more <= options.groupSize();
+    long size = groupSize(group);
+    return size == 0 || (group == null ? 0 : group.backlog()) + more <= size;
+  }
+
+  /**
+   * The GROUPSIZE that applies to a group; 0 for no limit.
+   *
+   * @param group null for one that does not exist yet
+   */
+  public long groupSize(@Nullable JobGroup group) {
+    GroupSettings settings = group == null ? GroupSettings.NONE : group.settings();
+    return settings.value(GroupOption.GROUPSIZE, options);
+  }
+
+  /** Whether any group may have a GROUPSIZE. */
+  public boolean limitsGroupSizes() {
+    return options.value(QueueOption.GROUPSIZE) > 0 || countAlteredGroups() > 0;
   }
 
   /** Has {@link #takeChangedParts} report a group once it has fewer jobs that count. */
@@ -274,12 +298,38 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
 
   /** Whether a job can be taken. */
   public boolean canGet() {
-    return isOpen() && first() != null && !isShortOfMemory();
+    QueueJob first = isOpen() ? first() : null;
+    return first != null && affords(first) && !isShortOfMemory();
+  }
+
+  /** Whether COSTRATE has room for a job, as of the last {@link #slideRate}. */
+  public boolean affords(QueueJob job) {
+    return rates == null || rates.affords(options, job);
   }
 
   /** Whether neither a pause, nor RATE, nor MAXLEASED holds back all deliveries. */
   public boolean isOpen() {
-    return !paused && !isThrottled() && !isFull();
+    return closedBy() == null;
+  }
+
+  private @Nullable WaitReason closedBy() {
+    return paused
+        ? WaitReason.PAUSE
+        : isThrottled() ? WaitReason.RATE : isFull() ? WaitReason.LEASE : null;
+  }
+
+  /**
+   * The limit of its group, or else of the queue, that holds back a ready job; null if none does.
+   */
+  public @Nullable WaitReason holdsBack(QueueJob job) {
+    JobGroup group = job.group();
+    WaitReason reason = group == null ? null : group.holdsBack(job, options);
+    if (reason != null || !isOpen()) {
+      return reason == null ? closedBy() : reason;
+    } else if (isShortOfMemory()) {
+      return WaitReason.MEMORY;
+    }
+    return !affords(job) ? WaitReason.COST : null;
   }
 
   /** Whether the last Q.GET got no job because the flows of the ready jobs lacked memory. */
@@ -296,14 +346,10 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
   public @Nullable WaitReason waitsFor() {
     if (count(JobState.READY) == 0 || canGet()) {
       return null;
-    } else if (paused) {
-      return WaitReason.PAUSE;
-    } else if (isThrottled()) {
-      return WaitReason.RATE;
-    } else if (isFull()) {
-      return WaitReason.LEASE;
+    } else if (!isOpen()) {
+      return closedBy();
     } else if (first() != null) {
-      return WaitReason.MEMORY;
+      return affords(next()) ? WaitReason.MEMORY : WaitReason.COST;
     }
     return jobs.ready.oldestReady() == null ? WaitReason.GROUP : WaitReason.ISOLATION;
   }
@@ -315,10 +361,13 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
     return first != null || groups == null ? first : groups.oldestInLine();
   }
 
-  /** Whether MAXLEASED and GROUPLEASED leave room to restore this job's expired lease. */
+  /**
+   * Whether MAXLEASED and the limits of its group leave room to restore this job's expired lease.
+   */
   public boolean hasRoomToLease(QueueJob job) {
     JobGroup group = job.group();
-    return job.state == JobState.LEASED || !(isFull() || (group != null && group.isFull(options)));
+    return job.state == JobState.LEASED
+        || (!isFull() && (group == null || group.hasRoomFor(job, options)));
   }
 
   /**
@@ -344,7 +393,11 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
    * windows of the rate limits.
    */
   public boolean isSlideDue(long now) {
-    return rates != null && rates.nextDue(options) <= now;
+    return nextSlide() <= now;
+  }
+
+  private long nextSlide() {
+    return rates == null ? Long.MAX_VALUE : rates.nextDue(options, count(JobState.READY) > 0);
   }
 
   /**
@@ -371,8 +424,7 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
 
   /** The tick from which GROUPRATE allows the delivery of a job; 0 if it does now. */
   public long groupFreeAt(QueueJob job, long now) {
-    Slice group = rates == null ? null : job.group(new Slice());
-    return group == null ? 0 : rates().groupFreeAt(options, group, now);
+    return rates == null ? 0 : rates.groupFreeAt(options, job, now);
   }
 
   /** Delays a job that its consumer has released with a delay. It keeps its turn in its group. */
@@ -434,7 +486,7 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
 
   // ---- groups
 
-  /** Returns the group of a name; null if it has no jobs, and is neither paused nor throttled. */
+  /** Returns the group of a name; null if it has no jobs, settings, pause or throttle. */
   public @Nullable JobGroup group(Slice name) {
     JobGroups groups = jobs.groupsIfAny();
     return groups == null ? null : groups.find(name);
@@ -448,6 +500,17 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
   public int countPausedGroups() {
     JobGroups groups = jobs.groupsIfAny();
     return groups == null ? 0 : groups.paused();
+  }
+
+  /** The number of groups that have settings of their own. */
+  public int countAlteredGroups() {
+    JobGroups groups = jobs.groupsIfAny();
+    return groups == null ? 0 : groups.altered();
+  }
+
+  /** Replaces the settings of a group, also one without jobs. */
+  void alterGroup(Slice name, GroupSettings settings) {
+    jobs.groups().alter(jobs.groups().named(name), settings);
   }
 
   /** The number of groups that are blocked by a dead job. */
@@ -496,8 +559,8 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
   }
 
   /**
-   * Removes all that the queue has of a group: its jobs in any state, its history, and its pause
-   * and rate limit. Passes the jobs to {@code visitor}, and returns their number.
+   * Removes all that the queue has of a group: its jobs in any state, its history, its settings,
+   * and its pause and rate limit. Passes the jobs to {@code visitor}, and returns their number.
    */
   int erase(Slice name, Consumer<QueueJob> visitor) {
     int n = 0;
@@ -507,6 +570,9 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
     JobGroup group = group(name);
     if (group != null) {
       jobs.groups().release(group);
+    }
+    if (group(name) != null) {
+      alterGroup(name, GroupSettings.NONE);
     }
     if (rates != null) {
       rates.forgetGroup(name);
@@ -567,6 +633,16 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
   /** The oldest ready job that is in no flow, and does not wait for its group; or null. */
   public @Nullable QueueJob firstOutsideFlows() {
     return jobs.ready.firstOutsideFlows();
+  }
+
+  /** The oldest ready job that is in neither a flow nor a group; or null. */
+  public @Nullable QueueJob firstOutsideFlowsAndGroups() {
+    return jobs.ready.firstOutsideFlowsAndGroups();
+  }
+
+  /** The next job of each group that may deliver, in the order of their turns. */
+  public Iterable<QueueJob> offers() {
+    return jobs.ready.offers();
   }
 
   /**
@@ -761,7 +837,7 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
     next = Math.min(next, nextLetterCheck());
     next = pauseEnd == 0 ? next : Math.min(next, pauseEnd);
     next = jobs.flows == null ? next : Math.min(next, jobs.flows.index().nextCheck());
-    return rates == null ? next : Math.min(next, rates.nextDue(options));
+    return Math.min(next, nextSlide());
   }
 
   @Override
@@ -827,6 +903,7 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
     return unused
         && !paused
         && countPausedGroups() == 0
+        && countAlteredGroups() == 0
         && unfinished() == 0
         && count(JobState.DEAD) == 0
         && nextLetterCheck() == Long.MAX_VALUE
@@ -949,9 +1026,15 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
    */
   void deliver(QueueJob job, QueueConsumer consumer, long tick) {
     jobs.lifecycle.deliver(job, consumer);
-    if (options.value(QueueOption.RATE) > 0 || options.value(QueueOption.GROUPRATE) > 0) {
+    if (isRateLimited(job)) {
       rates().count(options, job, tick);
     }
+  }
+
+  private boolean isRateLimited(QueueJob job) {
+    return options.value(QueueOption.RATE) > 0
+        || options.costRate() > 0
+        || RateLimits.groupLimit(options, job) > 0;
   }
 
   /** Leases a ready job until a time, with a number from {@link #nextDelivery}. */
@@ -1023,8 +1106,7 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
         && !job.isSuspect()
         && !jobs.ready.hasLeasedSuspects()
         && options.value(QueueOption.MAXLEASED) == 0
-        && options.value(QueueOption.RATE) == 0
-        && (job.group() == null || options.value(QueueOption.GROUPRATE) == 0)
+        && !isRateLimited(job)
         && (timeLimit == 0 || timeLimit >= 10 * WORKER_WAIT_MILLIS)
         && !job.isStale(now + lease);
   }
@@ -1447,6 +1529,7 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
   @Override
   public long bytes() {
     return OBJECT_BYTES
+        + CompletionTimes.BYTES
         + options().deadLetterBytes()
         + jobs.bytes()
         + repeats.bytes()
@@ -1482,13 +1565,17 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
 
   @Override
   public int featureVersion() {
-    if (hasRevokedLeases()) {
-      return FeatureVersion.CLOCK_STEPS;
-    }
-    boolean hasLimits = options.groupSize() > 0 || history.hasGroups() || !jobs.guarded.isEmpty();
-    return Math.max(
-        hasLimits ? FeatureVersion.JOB_GROUP_LIMITS : FeatureVersion.FIRST,
-        repeats().featureVersion());
+    return IntStream.of(
+            hasRevokedLeases() ? FeatureVersion.CLOCK_STEPS : FeatureVersion.FIRST,
+            countAlteredGroups() > 0 ? FeatureVersion.GROUP_SHARES : FeatureVersion.FIRST,
+            history.hasGroups() || !jobs.guarded.isEmpty()
+                ? FeatureVersion.JOB_GROUP_LIMITS
+                : FeatureVersion.FIRST,
+            rates == null ? FeatureVersion.FIRST : rates.featureVersion(),
+            options.featureVersion(),
+            jobs.featureVersion,
+            repeats.featureVersion())
+        .reduce(FeatureVersion.FIRST, Math::max);
   }
 
   @Override

@@ -1,11 +1,13 @@
 package io.miniredis.server.queue.value;
 
+import io.miniredis.server.engine.spec.FeatureVersion;
 import io.miniredis.server.queue.value.history.RecentIds;
 import io.miniredis.server.queue.value.jobs.JobGroup;
 import io.miniredis.server.queue.value.jobs.QueueEntry;
 import io.miniredis.server.queue.value.jobs.QueueJob;
 import io.miniredis.server.queue.value.jobs.QueueNode;
 import io.miniredis.server.queue.value.jobs.QueueVisitor;
+import io.miniredis.server.queue.value.options.GroupOption;
 import io.miniredis.server.queue.value.options.QueueOption;
 import io.miniredis.server.queue.value.options.QueueOptions;
 import io.miniredis.server.value.bytes.ByteArrayViews;
@@ -13,12 +15,11 @@ import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.table.TableSnapshotIterator;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import java.util.ArrayDeque;
 import java.util.Objects;
 
 /**
- * The recent deliveries of a queue and of its groups, for RATE and GROUPRATE. Each limit is a
- * sliding log, so no window of its length has more deliveries than it allows.
+ * The recent deliveries of a queue and of its groups, for RATE, COSTRATE and GROUPRATE. Each limit
+ * is a sliding log, so no window of its length has more deliveries than it allows.
  *
  * <p>A delivery counts from the next full tick on, since its own has partly passed. The queue's
  * window moves only in {@link #slide}: whether a job can be taken then depends on no clock.
@@ -26,20 +27,8 @@ import java.util.Objects;
 final class RateLimits {
   private static final int MAX_EXPIRED_GROUPS = 1000; // at a time
 
-  /** Counts the deliveries that the queue made within one millisecond. */
-  private static final class Burst {
-    static final int BYTES = 24 + 8; // with its share of the array
-
-    final long tick;
-    long count;
-
-    Burst(long tick) {
-      this.tick = tick;
-    }
-  }
-
-  private final ArrayDeque<Burst> bursts = new ArrayDeque<>(0);
-  private long total;
+  private final SlidingWindow deliveries = new SlidingWindow();
+  private final SlidingWindow costs = new SlidingWindow();
 
   /**
    * For each group, the times of its recent deliveries, oldest first, relative to the entry's
@@ -48,11 +37,11 @@ final class RateLimits {
   private final RecentIds groups = new RecentIds();
 
   long bytes() {
-    return 80 + (long) Burst.BYTES * bursts.size() + groups.bytes();
+    return 24 + deliveries.bytes() + costs.bytes() + groups.bytes();
   }
 
   boolean isEmpty() {
-    return bursts.isEmpty() && groups.isEmpty();
+    return deliveries.total() + costs.total() == 0 && groups.isEmpty();
   }
 
   /**
@@ -61,28 +50,35 @@ final class RateLimits {
    */
   boolean isFull(QueueOptions options) {
     long limit = options.value(QueueOption.RATE);
-    return limit > 0 && total >= limit;
+    return limit > 0 && deliveries.total() >= limit;
+  }
+
+  /** Whether COSTRATE has room for a job. One above the whole limit gets an empty window. */
+  boolean affords(QueueOptions options, QueueJob job) {
+    long limit = options.costRate();
+    return limit == 0 || costs.total() == 0 || costs.total() + job.cost() <= limit;
   }
 
   /** Forgets the deliveries of the queue that have left its window. */
   void slide(QueueOptions options, long now) {
-    while (nextSlide(options) <= now) {
-      total -= bursts.remove().count;
-    }
+    deliveries.slide(options.value(QueueOption.RATEWINDOW), now);
+    costs.slide(options.value(QueueOption.RATEWINDOW), now);
   }
 
-  private long nextSlide(QueueOptions options) {
-    Burst first = bursts.peek();
-    return first == null ? Long.MAX_VALUE : first.tick + options.value(QueueOption.RATEWINDOW);
+  /** The GROUPRATE that applies to a job; 0 for none. */
+  static long groupLimit(QueueOptions options, QueueJob job) {
+    JobGroup group = job.group();
+    return group == null ? 0 : group.settings().value(GroupOption.GROUPRATE, options);
   }
 
   /**
-   * Returns the monotonic time, in milliseconds, at which GROUPRATE allows the job group its next
+   * Returns the monotonic time, in milliseconds, at which GROUPRATE allows the job's group its next
    * delivery; 0 if it allows one now.
    */
-  long groupFreeAt(QueueOptions options, Slice group, long now) {
-    long limit = options.value(QueueOption.GROUPRATE);
-    QueueNode entry = limit == 0 ? null : groups.entry(group, now);
+  long groupFreeAt(QueueOptions options, QueueJob job, long now) {
+    long limit = groupLimit(options, job);
+    Slice group = limit == 0 ? null : job.group(new Slice());
+    QueueNode entry = group == null ? null : groups.entry(group, now);
     if (entry == null || RecentIds.valueLength(entry) < limit * Long.BYTES) {
       return 0;
     }
@@ -99,34 +95,31 @@ final class RateLimits {
    * set.
    */
   void count(QueueOptions options, QueueJob job, long tick) {
-    if (options.value(QueueOption.RATE) > 0) {
+    boolean hasRate = options.value(QueueOption.RATE) > 0;
+    if (hasRate || options.costRate() > 0) {
       slide(options, tick - 1);
-      add(tick, 1);
     }
-    JobGroup group = job.group();
-    if (group != null && options.value(QueueOption.GROUPRATE) > 0) {
+    if (hasRate) {
+      deliveries.add(tick, 1);
+    }
+    if (options.costRate() > 0) {
+      costs.add(tick, job.cost());
+    }
+    long limit = groupLimit(options, job);
+    Slice group = limit == 0 ? null : job.group(new Slice());
+    if (group != null) {
       groups.expire(tick - 1, 2);
-      count(options, group.name(new Slice()), tick);
+      count(options, group, limit, tick);
     }
   }
 
-  private void add(long tick, long count) {
-    Burst last = bursts.peekLast();
-    if (last == null || last.tick < tick) {
-      last = new Burst(tick);
-      bursts.add(last);
-    }
-    last.count += count;
-    total += count;
-  }
-
-  private void count(QueueOptions options, Slice group, long tick) {
+  private void count(QueueOptions options, Slice group, long limit, long tick) {
     long window = options.value(QueueOption.GROUPWINDOW);
     QueueNode old = groups.entry(group, tick - 1);
     int oldLength = old == null ? 0 : RecentIds.valueLength(old);
     long until = Math.max(tick + window, old == null ? 0 : old.due);
     ByteBuffer ages = ByteBuffer.allocate(oldLength + Long.BYTES).order(ByteOrder.LITTLE_ENDIAN);
-    long kept = Math.min(oldLength, (options.value(QueueOption.GROUPRATE) - 1) * Long.BYTES);
+    long kept = Math.min(oldLength, (limit - 1) * Long.BYTES);
     for (int left = (int) kept; old != null && left > 0; left -= Long.BYTES) {
       long at = old.due - (long) ByteArrayViews.LONG_LE.get(old.record, old.record.length - left);
       if (at + window >= tick) {
@@ -159,18 +152,22 @@ final class RateLimits {
 
   /** The tick of the queue's last counted delivery, or 0. */
   long lastTick() {
-    Burst last = bursts.peekLast();
-    return last == null ? 0 : last.tick - 1;
+    return Math.max(deliveries.lastTick(), costs.lastTick());
+  }
+
+  int featureVersion() {
+    return costs.total() == 0 ? FeatureVersion.FIRST : FeatureVersion.GROUP_SHARES;
   }
 
   /**
    * Returns the monotonic time at which old deliveries must next be dropped from a rate limit
-   * window; Long.MAX_VALUE if there are none. To save log writes, a queue below its limit waits
-   * until all its deliveries have left the window.
+   * window; Long.MAX_VALUE if there are none.
    */
-  long nextDue(QueueOptions options) {
-    Burst next = isFull(options) ? bursts.peekFirst() : bursts.peekLast();
-    long slide = next == null ? Long.MAX_VALUE : next.tick + options.value(QueueOption.RATEWINDOW);
+  long nextDue(QueueOptions options, boolean hasReadyJobs) {
+    long length = options.value(QueueOption.RATEWINDOW);
+    long slide =
+        Math.min(
+            deliveries.nextSlide(length, isFull(options)), costs.nextSlide(length, hasReadyJobs));
     return Math.min(slide, groups.next());
   }
 
@@ -192,7 +189,9 @@ final class RateLimits {
     if (kind == QueueEntry.GROUP_RATE && value.length() % Long.BYTES == 0) {
       groups.restore(key, value, time);
     } else if (kind == QueueEntry.RATE && value.isLong() && value.asLong() > 0) {
-      add(time, Math.min(value.asLong(), Integer.MAX_VALUE));
+      deliveries.add(time, Math.min(value.asLong(), Integer.MAX_VALUE));
+    } else if (kind == QueueEntry.COST_RATE && value.isLong() && value.asLong() > 0) {
+      costs.add(time, Math.min(value.asLong(), QueueOptions.MAX_COST_RATE));
     } else {
       throw new IllegalArgumentException("a rate limit is invalid");
     }
@@ -214,9 +213,8 @@ final class RateLimits {
   }
 
   private void showBursts(QueueVisitor image) {
-    for (Burst burst : bursts) {
-      image.entry(QueueEntry.RATE, new Slice(), new Slice().number(burst.count), burst.tick);
-    }
+    deliveries.show(QueueEntry.RATE, image);
+    costs.show(QueueEntry.COST_RATE, image);
   }
 
   void moved() {

@@ -144,6 +144,51 @@ class FlowAdmissionTest {
     aBacklogDrains(flow, before);
   }
 
+  /** The children are in groups only if their queue is not ordered. */
+  @ParameterizedTest
+  @CsvSource({"0, 1, ' GROUP small'", "1, 1, ' GROUP small'", "0, 3, ''"})
+  void whileSomeGroupsWaitForMemoryOneWithFewFlowsFinishesItsOwn(
+      int leasedChildren, int importers, String small) {
+    run(
+        "CONFIG SET maxmemory 8mb; Q.CREATE q GROUPLEASED 5; Q.CREATE c GROUPLEASED "
+            + leasedChildren);
+    for (int i = 0; i < importers; i++) {
+      run("Q.MPUT q GROUP big" + i + " VALUES 1000" + " report".repeat(1000));
+    }
+    for (List<MatchResult> jobs; !(jobs = take("q", 5)).isEmpty(); ) {
+      jobs.forEach(this::handle);
+    }
+    run("SETRANGE ballast 2500000 x");
+    assertThat(client.send("Q.JOB q 1000")).contains("waits-for memory");
+    assertThat(client.send("Q.GROUPS q 0 WAITSFOR MEMORY")).contains("name big0");
+
+    String id = client.send("Q.PUT q report" + small);
+    assertThat(client.send("Q.JOB q " + id)).doesNotContain("waits-for");
+    for (int round = 0; !client.send("Q.JOB q " + id).contains("state done"); round++) {
+      assertThat(round).as(() -> client.send("Q.JOB q " + id)).isLessThan(30);
+      Stream.of(take("q", 1), take("c", 1)).flatMap(List::stream).forEach(this::handle);
+    }
+
+    assertThat(client.send("Q.JOB q 1000")).contains("waits-for memory");
+    assertThat(finished).as("the oldest flow goes on too").isPositive();
+  }
+
+  @Test
+  void groupsThatPassOneThatWaitsForMemoryKeepTheirWeights() {
+    run(
+        "Q.CREATE q GROUPLEASED 0; Q.ALTERGROUP q b WEIGHT 3; Q.MPUT q GROUP big VALUES 500"
+            + " report".repeat(500));
+    take("q", 500).forEach(this::handle);
+    run("SETRANGE ballast 500000 x");
+    run(
+        "Q.MPUT q GROUP a VALUES 50"
+            + " a".repeat(50)
+            + "; Q.MPUT q GROUP b VALUES 50"
+            + " b".repeat(50));
+
+    assertThat(take("q", 40)).hasSize(40).filteredOn(job -> job.group(3).equals("a")).hasSize(10);
+  }
+
   @Test
   void theOldestFlowsOfManyQueuesDoNotFillTheServerTogether() {
     List<String> queues = IntStream.range(0, 8).mapToObj(i -> "q" + i).toList();

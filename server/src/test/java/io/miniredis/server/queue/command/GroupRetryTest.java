@@ -107,7 +107,7 @@ class GroupRetryTest extends QueueTestBase {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"1 GROUP g", "1 ORIGIN p", "ALL WAKE", "ALL GROUP g WAKE FROM s"})
+  @ValueSource(strings = {"1 GROUP g", "1 ORIGIN p", "1 WAKE", "ALL GROUP g WAKE FROM s"})
   void optionsThatDoNotGoTogetherAreRefused(String options) {
     send("Q.PUT q x");
     assertThat(send("Q.RETRY q " + options)).matches("-ERR .* needs? ALL.*");

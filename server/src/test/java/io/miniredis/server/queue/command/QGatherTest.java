@@ -162,14 +162,14 @@ class QGatherTest extends FlowTestBase {
     reload("q");
     pass(59_999);
     assertThat(send("Q.JOB q p")).contains("due-in :1 ", "waits-for children", "no-worker typo");
-    assertThat(send("INFO queues")).contains("no_worker=1,on_disk=0,disk_bytes=0,key=q");
+    assertThat(send("INFO queues")).containsPattern("no_worker=1,.*,key=q");
 
     pass(1);
 
     assertThat(send("Q.STEPS q p s 0 9"))
         .isEqualTo("[[1 done A c] [2 timeout nil c] [1 timeout nil typo]]");
     assertThat(send("Q.DONE c 2")).startsWith("-NOTLEASED");
-    assertThat(send("INFO queues")).contains("no_worker=0,on_disk=0,disk_bytes=0,key=q");
+    assertThat(send("INFO queues")).containsPattern("no_worker=0,.*,key=q");
     run("Q.GET q; Q.FAIL q p DEAD STEP s; Q.RETRY q p; Q.GET q; " + gather);
     assertThat(drain("c") + drain("typo")).isEqualTo("bc");
   }

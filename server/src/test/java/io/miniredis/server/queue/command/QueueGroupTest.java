@@ -367,7 +367,7 @@ class QueueGroupTest extends QueueTestBase {
           """
           Q.ALTER q GROUPDEAD NEVER    | -ERR GROUPDEAD must be SKIP or HOLD
           Q.ALTER q GROUPLEASED -1     | -ERR GROUPLEASED must be a number from 0 to 2147483647
-          Q.GROUPS q 0 WAITSFOR GROUP  | -ERR WAITSFOR must be one of [PAUSE, DEAD, LEASE, RETRY, SUSPENSION, RATE]
+          Q.GROUPS q 0 WAITSFOR GROUP  | -ERR WAITSFOR must be one of [PAUSE, DEAD, LEASE, RETRY, SUSPENSION, RATE, ACTIVE, MEMORY]
           Q.PAUSE q GROUP              | -ERR syntax error at GROUP
           Q.PAUSE q GROUP a GROUP b    | -ERR syntax error at GROUP
           Q.RESUME q anna              | -ERR syntax error at anna

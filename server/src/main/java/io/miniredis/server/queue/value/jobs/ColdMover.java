@@ -35,14 +35,16 @@ public final class ColdMover {
   }
 
   /**
-   * Whether a job needs nothing in memory. A flow, a suspect and a guarded job are in indexes that
-   * only the memory has. A group keeps the job that it offers, and one that holds it up.
+   * Whether a job needs nothing in memory. A flow, a suspect, a guarded job and one that counts for
+   * GROUPACTIVE are in indexes that only the memory has. A group keeps the job that it offers, and
+   * one that holds it up.
    */
   public boolean canFreeze(QueueJob job) {
     if (job.ended
         || !(job.state == JobState.DELAYED ? DelayedJobs.has(job) : isListed(job))
         || job.hasFlow()
         || job.isSuspect()
+        || job.active
         || job.successor() != null
         || jobs.guarded.contains(job)) {
       return false;

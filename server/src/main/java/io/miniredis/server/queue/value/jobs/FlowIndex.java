@@ -12,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.SequencedMap;
 import java.util.TreeMap;
 import java.util.function.LongUnaryOperator;
 import java.util.stream.LongStream;
@@ -67,6 +68,10 @@ public final class FlowIndex {
     private final Map<Long, Line> owner;
     private final long key;
     private final TreeMap<Ticket, QueueJob> jobs = new TreeMap<>(ORDER);
+
+    /** The same jobs by {@linkplain HeldMemory#ownerOf owner}, the last that was served last. */
+    private final SequencedMap<Integer, TreeMap<Ticket, QueueJob>> byGroup = new LinkedHashMap<>();
+
     private long round;
     private @Nullable QueueJob woken;
     private long wokenAt;
@@ -86,6 +91,30 @@ public final class FlowIndex {
      */
     public Collection<QueueJob> from(long flow) {
       return jobs.tailMap(new Ticket(this, 0, 0, flow, Long.MIN_VALUE)).values();
+    }
+
+    /** The first job of each group; none if there is only one group. Only for a wait for memory. */
+    public Iterable<QueueJob> firstOfEachGroup() {
+      return byGroup.size() < 2
+          ? List.of()
+          : () -> byGroup.values().stream().map(some -> some.firstEntry().getValue()).iterator();
+    }
+
+    private void add(Ticket ticket, QueueJob job) {
+      jobs.put(ticket, job);
+      byGroup.computeIfAbsent(job.flow().owner, _ -> new TreeMap<>(ORDER)).put(ticket, job);
+    }
+
+    private void remove(Ticket ticket, QueueJob job) {
+      jobs.remove(ticket);
+      TreeMap<Ticket, QueueJob> ofGroup = Objects.requireNonNull(byGroup.remove(job.flow().owner));
+      ofGroup.remove(ticket);
+      if (!ofGroup.isEmpty()) {
+        byGroup.put(job.flow().owner, ofGroup);
+      }
+      if (jobs.isEmpty()) {
+        owner.remove(key);
+      }
     }
 
     /**
@@ -128,6 +157,7 @@ public final class FlowIndex {
   private long dormantBytes;
   private long deadBytes; // of these
   private long heldBytes;
+  private @Nullable HeldMemory heldByGroup; // since memory was first short
   private boolean linesUpReady; // since memory was first short
   private int readyJobs;
   private int waitingChildren;
@@ -162,6 +192,7 @@ public final class FlowIndex {
     if (flow.number() == 0) {
       return;
     }
+    flow.owner = HeldMemory.ownerOf(job);
     tally(job, 1);
     if (flow.parent == null && isActive(job)) {
       roots.putIfAbsent(flow.number, job);
@@ -192,7 +223,7 @@ public final class FlowIndex {
     JobFlow flow = job.flow();
     long number = (flow.hasBegun() ? Long.MIN_VALUE : 0) + ++serial;
     flow.ticket = new Ticket(line, priority, round, flow.number(), number);
-    line.jobs.put(flow.ticket, job);
+    line.add(flow.ticket, job);
   }
 
   /**
@@ -211,10 +242,7 @@ public final class FlowIndex {
     Ticket ticket = flow.ticket;
     if (ticket != null) {
       flow.ticket = null;
-      ticket.line.jobs.remove(ticket);
-      if (ticket.line.jobs.isEmpty()) {
-        ticket.line.owner.remove(ticket.line.key);
-      }
+      ticket.line.remove(ticket, job);
     }
     turn = job == turn && job.ended ? null : turn;
     eldest = job == eldest && job.ended ? null : eldest;
@@ -241,9 +269,12 @@ public final class FlowIndex {
 
   private void tally(QueueJob job, int sign) {
     JobFlow flow = job.flow();
-    JobChildren open = flow.open();
-    if (isActive(job) && (job.state == JobState.LEASED || open != null || flow.deferred != null)) {
-      heldBytes += sign * (flow.bytes() + (open == null ? 0 : open.unfinishedBytes()));
+    long held = heldBy(job);
+    if (held > 0) {
+      heldBytes += sign * held;
+      if (heldByGroup != null) {
+        heldByGroup.count(flow.owner, held, sign);
+      }
     } else if (flow.hasBegun()) {
       restingBytes += sign * flow.bytes();
       restingSize += sign * flow.size();
@@ -259,6 +290,14 @@ public final class FlowIndex {
     readyJobs += job.state == JobState.READY ? sign : 0;
     waitingChildren += flow.parent != null && !flow.hasBegun() && job.isWaiting() ? sign : 0;
     deferredGathers += flow.deferred != null && job.state == JobState.SUSPENDED ? sign : 0;
+  }
+
+  private static long heldBy(QueueJob job) {
+    JobFlow flow = job.flow();
+    JobChildren open = flow.open();
+    return isActive(job) && (job.state == JobState.LEASED || open != null || flow.deferred != null)
+        ? flow.bytes() + (open == null ? 0 : open.unfinishedBytes())
+        : 0;
   }
 
   /**
@@ -282,6 +321,20 @@ public final class FlowIndex {
    */
   public long heldBytes() {
     return heldBytes;
+  }
+
+  /** The {@link #heldBytes} by job group. The first call visits all jobs. */
+  public HeldMemory heldByGroup() {
+    if (heldByGroup == null) {
+      HeldMemory held = new HeldMemory();
+      jobs.forEach(job -> {
+        if (job.flow().number() != 0 && heldBy(job) > 0) {
+          held.count(job.flow().owner, heldBy(job), 1);
+        }
+      });
+      heldByGroup = held;
+    }
+    return heldByGroup;
   }
 
   /**
@@ -397,11 +450,11 @@ public final class FlowIndex {
   // ---- the flows that may grow while memory is short
 
   /**
-   * Returns the job that started the flow with this number; null unless that is an active flow of
-   * this queue.
+   * Returns the job that has started a job's flow, which may be the job itself. Null for a child
+   * whose root is not an active flow of this queue.
    */
-  public @Nullable QueueJob root(long flow) {
-    return roots.get(flow);
+  public @Nullable QueueJob rootOf(QueueJob job) {
+    return job.flow().parent == null ? job : roots.get(job.flow().number());
   }
 
   /**
@@ -462,13 +515,11 @@ public final class FlowIndex {
    * @param mayDisplace whether it may take over from that other flow, if that is stuck as well
    */
   public boolean takeTurn(QueueJob root, long now, boolean mayDisplace) {
-    if (eldest == null || !isActive(eldest)) {
-      eldest = roots.isEmpty() ? null : roots.firstEntry().getValue();
-    }
-    QueueJob oldest = eldest == null ? root : eldest;
-    if (root == oldest || root == turn) {
+    eldest = oldest();
+    if (hasTurn(root)) {
       return true;
     }
+    QueueJob oldest = Objects.requireNonNull(eldest);
     QueueJob holder = turn;
     boolean isFree =
         holder == null
@@ -485,6 +536,19 @@ public final class FlowIndex {
     }
     startedRefusedAt = hasBegun ? now : startedRefusedAt;
     return false;
+  }
+
+  /** Whether a flow has precedence already: see {@link #takeTurn}. */
+  public boolean hasTurn(QueueJob root) {
+    QueueJob oldest = oldest();
+    return oldest == null || root == oldest || root == turn;
+  }
+
+  private @Nullable QueueJob oldest() {
+    if (eldest != null && isActive(eldest)) {
+      return eldest;
+    }
+    return roots.isEmpty() ? null : roots.firstEntry().getValue();
   }
 
   private static boolean isStuck(QueueJob root, long now) {

@@ -43,8 +43,8 @@ public enum JobAttribute {
    */
   ISOLATION,
   /**
-   * The job's own maximum of deliveries and time limit, which override those of the queue: its
-   * {@link JobLimits}.
+   * The job's cost, and its own maximum of deliveries and time limit, which override those of the
+   * queue: its {@link JobLimits}.
    */
   LIMITS,
   /**
@@ -72,5 +72,11 @@ public enum JobAttribute {
   FAILED_STEP,
 
   /** The job is one of the {@link GuardedJobs}. A flag without a value. */
-  GUARDED
+  GUARDED,
+  /** The job counts for the GROUPACTIVE of its group. A flag without a value. */
+  ACTIVE,
+  /**
+   * The virtual time since which the job's group has waited for its turn: see {@link GroupTurns}.
+   */
+  TURN
 }

@@ -44,10 +44,9 @@ public final class JobAttributes {
         lifecycle.restorePostponed(job);
       }
       case ISOLATION -> restoreIsolation(job, value);
-      case LIMITS -> {
-        JobLimits limits = JobLimits.parse(value);
-        lifecycle.details(job, details -> details.limits = limits);
-      }
+      case LIMITS -> limits(job, JobLimits.parse(value));
+      case ACTIVE -> restoreActive(job);
+      case TURN -> GroupTurns.restore(job, value);
       case RESET -> lifecycle.reset(job);
       case GUARDED -> lifecycle.guard(inQueue(job), true);
       case PARENT, STEP, FLOW, SENT, DEFERRED, FAILED_STEP ->
@@ -67,8 +66,21 @@ public final class JobAttributes {
     clearExpiry(job);
     headers(job, null);
     if (!job.limits().isEmpty()) {
-      lifecycle.details(job, details -> details.limits = JobLimits.NONE);
+      limits(job, JobLimits.NONE);
     }
+  }
+
+  private void limits(QueueJob job, JobLimits limits) {
+    lifecycle.details(job, details -> details.limits = limits);
+    jobs.featureVersion = Math.max(jobs.featureVersion, limits.featureVersion());
+    jobs.ready.reprice(job.group());
+  }
+
+  private void restoreActive(QueueJob job) {
+    if (job.member() == null || job.state == JobState.DEAD || !jobs.isIndexed(job)) {
+      throw new IllegalArgumentException("a job cannot count for GROUPACTIVE");
+    }
+    jobs.ready.reorder(job, () -> lifecycle.activate(job, true));
   }
 
   void clearSteps(QueueJob job) {
@@ -190,6 +202,7 @@ public final class JobAttributes {
   void leaveGroup(QueueJob job) {
     JobMembership member = job.member();
     if (member != null) {
+      lifecycle.activate(job, false);
       jobs.groups().leave(member);
     }
   }

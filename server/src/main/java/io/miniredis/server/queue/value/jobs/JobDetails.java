@@ -92,6 +92,10 @@ public final class JobDetails {
       boolean waits = job.isWaiting() && m.place != Place.OFFERED && m.place != Place.RETRYING;
       image.attribute(
           waits ? JobAttribute.WAITING_GROUP : JobAttribute.GROUP, m.group.name(new Slice()));
+      if (job.active) {
+        image.attribute(JobAttribute.ACTIVE, new Slice());
+      }
+      GroupTurns.show(job, image);
     }
     flow.show(image::attribute);
     JobOrigin o = origin;

@@ -39,6 +39,7 @@ public final class JobFlow {
   // Each server's own, for its FlowIndex:
   FlowIndex.@Nullable Ticket ticket;
   long quietSince;
+  int owner; // see HeldMemory
   boolean wasDormant;
   byte @Nullable [] noWorker;
 
@@ -153,6 +154,16 @@ public final class JobFlow {
   public @Nullable JobChildren open() {
     JobChildren children = last == null ? null : last.children();
     return children == null || children.phase == JobChildren.Phase.FINAL ? null : children;
+  }
+
+  /** The number of children that have ended, in all gathers. */
+  long endedChildren() {
+    long ended = 0;
+    for (JobStep step : steps()) {
+      JobChildren children = step.children();
+      ended += children == null ? 0 : children.count() - children.unfinished();
+    }
+    return ended;
   }
 
   /** Whether a child is unfinished, so that the job is suspended. */

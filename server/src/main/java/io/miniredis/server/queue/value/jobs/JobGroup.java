@@ -2,7 +2,8 @@ package io.miniredis.server.queue.value.jobs;
 
 import io.miniredis.server.queue.value.QueueValue;
 import io.miniredis.server.queue.value.jobs.JobMembership.Place;
-import io.miniredis.server.queue.value.options.QueueOption;
+import io.miniredis.server.queue.value.options.GroupOption;
+import io.miniredis.server.queue.value.options.GroupSettings;
 import io.miniredis.server.queue.value.options.QueueOptions;
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.table.PackedRecord;
@@ -13,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The jobs of a queue that have the same group name. {@link JobGroups} has the rules. */
 public final class JobGroup extends RecordTable.Holder {
-  private static final int OBJECT_BYTES = 88;
+  private static final int OBJECT_BYTES = 96;
   private static final int MAX_THAWED_DEAD = 64;
   static final long NO_BACKLOG = Long.MAX_VALUE;
 
@@ -26,6 +27,8 @@ public final class JobGroup extends RecordTable.Holder {
   private @Nullable JobLine suspects;
 
   public @Nullable GroupHold hold;
+  GroupSettings settings = GroupSettings.NONE;
+  int activeJobs; // 0 unless GROUPACTIVE applies
 
   /**
    * The put time of {@link #oldestInLine}, cached as this group's sort key in the backlog of {@link
@@ -73,6 +76,20 @@ public final class JobGroup extends RecordTable.Holder {
     };
   }
 
+  /** The number of delayed jobs that have failed or were postponed. */
+  public int retrying() {
+    return retrying;
+  }
+
+  /** The number of jobs that count for GROUPACTIVE, if that {@linkplain #limitsActive applies}. */
+  public int activeJobs() {
+    return activeJobs;
+  }
+
+  public GroupSettings settings() {
+    return settings;
+  }
+
   /** The number of jobs in any state. */
   public int size() {
     return ready + scheduled + retrying + leased + suspended + dead;
@@ -105,6 +122,34 @@ public final class JobGroup extends RecordTable.Holder {
 
   /** Why the group delivers no job; null if it would deliver one. */
   public @Nullable WaitReason waitsFor(QueueOptions options) {
+    WaitReason reason = closedBy(options);
+    boolean hasUnderWay = line.hasUnderWay() || (suspects != null && suspects.hasUnderWay());
+    return reason == null && !mayBegin(options) && !hasUnderWay ? WaitReason.ACTIVE : reason;
+  }
+
+  /** Why the group does not deliver one of its ready jobs; null if that only awaits its turn. */
+  public @Nullable WaitReason holdsBack(QueueJob job, QueueOptions options) {
+    WaitReason reason = closedBy(options);
+    return reason == null && !job.isUnderWay() && !mayBegin(options) ? WaitReason.ACTIVE : reason;
+  }
+
+  /** Whether a GROUPACTIVE applies to the group. */
+  public boolean limitsActive() {
+    return line.indexesUnderWay();
+  }
+
+  /** Whether GROUPACTIVE leaves room for another job. */
+  boolean mayBegin(QueueOptions options) {
+    return !limitsActive() || activeJobs < settings.value(GroupOption.GROUPACTIVE, options);
+  }
+
+  /** Whether the limits leave room to lease a job whose lease has expired. */
+  public boolean hasRoomFor(QueueJob job, QueueOptions options) {
+    return !isFull(options) && (job.isUnderWay() || mayBegin(options));
+  }
+
+  /** What holds back all jobs of the group, or null. */
+  @Nullable WaitReason closedBy(QueueOptions options) {
     if (isPaused()) {
       return WaitReason.PAUSE;
     } else if (dead > 0 && options.holdsGroups()) {
@@ -120,7 +165,7 @@ public final class JobGroup extends RecordTable.Holder {
   }
 
   public boolean isFull(QueueOptions options) {
-    long limit = options.value(QueueOption.GROUPLEASED);
+    long limit = settings.value(GroupOption.GROUPLEASED, options);
     return limit > 0 && leased >= limit;
   }
 
@@ -173,7 +218,7 @@ public final class JobGroup extends RecordTable.Holder {
   }
 
   /** The oldest job that this group has placed in the queue's ready list; null if there is none. */
-  @Nullable QueueJob offered() {
+  public @Nullable QueueJob offered() {
     return older(line.offered, suspects == null ? null : suspects.offered);
   }
 
@@ -194,7 +239,7 @@ public final class JobGroup extends RecordTable.Holder {
    * must re-evaluate it.
    */
   boolean mayWait() {
-    return !isIdle() || dead > 0 || hold != null || suspects != null;
+    return !isIdle() || dead > 0 || hold != null || suspects != null || limitsActive();
   }
 
   /** Whether the group has no job in progress: none is leased, suspended or waiting for a retry. */
@@ -202,9 +247,16 @@ public final class JobGroup extends RecordTable.Holder {
     return active == null && retrying == 0;
   }
 
-  /** Whether the group can be deleted: it has no jobs, and is neither paused nor rate-limited. */
+  /**
+   * Whether the group can be deleted: it has no jobs, no settings, and is neither paused nor
+   * rate-limited.
+   */
   boolean isUnused() {
-    return active == null && others == null && hold == null && line.cold == null;
+    return active == null
+        && others == null
+        && hold == null
+        && line.cold == null
+        && settings.isEmpty();
   }
 
   @Nullable JobLine suspects() {
@@ -220,7 +272,7 @@ public final class JobGroup extends RecordTable.Holder {
       return line;
     }
     if (suspects == null) {
-      suspects = new JobLine();
+      suspects = line.sibling();
     }
     return suspects;
   }
@@ -306,6 +358,7 @@ public final class JobGroup extends RecordTable.Holder {
   long bytes() {
     return OBJECT_BYTES
         + PackedRecord.heapBytes(record)
+        + (settings.isEmpty() ? 0 : GroupSettings.BYTES)
         + line.bytes()
         + (suspects == null ? 0 : suspects.bytes());
   }

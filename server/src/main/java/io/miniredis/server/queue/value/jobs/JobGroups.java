@@ -1,6 +1,8 @@
 package io.miniredis.server.queue.value.jobs;
 
 import io.miniredis.server.queue.value.jobs.JobMembership.Place;
+import io.miniredis.server.queue.value.options.GroupOption;
+import io.miniredis.server.queue.value.options.GroupSettings;
 import io.miniredis.server.queue.value.options.QueueOption;
 import io.miniredis.server.queue.value.options.QueueOptions;
 import io.miniredis.server.queue.value.options.QueueOrder;
@@ -19,15 +21,17 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The groups of a queue. A group exists while it has jobs, or is paused or throttled.
+ * The groups of a queue. A group exists while it has jobs or settings, or is paused or throttled.
  *
  * <p>A group keeps its ready jobs in a {@link JobLine}, and <i>offers</i> the next one to the queue
  * unless it {@linkplain JobGroup#waitsFor waits} for something. The offer joins the queue's ready
- * jobs at the end. So groups take turns, and a get never passes over a job. Every change of a group
- * ends in {@link #settle}, which alone makes and withdraws offers.
+ * jobs at the end. So a get never passes over a job, and {@link GroupTurns} has the rule for whose
+ * turn it is. Every change of a group ends in {@link #settle}, which alone makes and withdraws
+ * offers.
  *
  * <p>In an ordered group (GROUPLEASED 1) a job keeps its <i>turn</i> until it ends: after a failure
  * it returns to the front of the line. In other groups it returns to the end, and the line follows
@@ -37,10 +41,14 @@ import org.jspecify.annotations.Nullable;
  * <p>{@link StartedJobs} go first in the line of a group that is not ordered, and take the place of
  * its offer, so that the group neither gains nor loses a turn.
  *
+ * <p>Where GROUPACTIVE applies, a job is <i>active</i> from its first delivery until it ends or
+ * dies. A group at that limit offers only active jobs and children. When the limit is introduced,
+ * it finds only those that are never on disk: leased ones, and those with steps.
+ *
  * <p>Nothing here reads a clock, so a replica arrives at the same offers.
  */
 public final class JobGroups {
-  private static final int OBJECT_BYTES = 56 + 16 + 48 + 24;
+  private static final int OBJECT_BYTES = 64 + 16 + 48 + 24;
   private static final int BACKLOG_ENTRY_BYTES = 40;
   private static final Comparator<RecordTable.Holder> BY_NAME =
       (a, b) -> Arrays.compareUnsigned(a.record, b.record);
@@ -50,6 +58,7 @@ public final class JobGroups {
   private final QueueJobs jobs;
   private final RecordTable byName = new RecordTable();
   private final RecordTable holds = new RecordTable();
+  private final RecordTable altered = new RecordTable(); // the groups with settings
 
   /**
    * The groups with ready jobs that cannot be delivered yet, ordered by the age of the oldest such
@@ -65,6 +74,7 @@ public final class JobGroups {
   private long bytes = OBJECT_BYTES;
   private int paused;
   private int withDead;
+  private int weighted; // groups whose weight is not 1
 
   JobGroups(QueueJobs jobs) {
     this.jobs = jobs;
@@ -74,6 +84,7 @@ public final class JobGroups {
     return bytes
         + byName.heapBytes()
         + holds.heapBytes()
+        + altered.heapBytes()
         + bySize.bytes()
         + (long) holds.size() * GroupHold.BYTES
         + (long) backlog.size() * BACKLOG_ENTRY_BYTES;
@@ -87,6 +98,11 @@ public final class JobGroups {
     return paused;
   }
 
+  /** The number of groups that have settings. */
+  public int altered() {
+    return altered.size();
+  }
+
   /** The number of groups that have dead jobs. */
   public int withDead() {
     return withDead;
@@ -97,14 +113,15 @@ public final class JobGroups {
   }
 
   /**
-   * Finds or creates a group. The caller must then add a job, or pause or throttle it, since an
-   * unused group must not remain.
+   * Finds or creates a group. The caller must then add a job, or pause, throttle or alter it, since
+   * an unused group must not remain.
    */
   public JobGroup named(Slice name) {
     JobGroup group = find(name);
     if (group == null) {
       group = new JobGroup(name);
       byName.insert(group, Hashing.hash(name));
+      applyActiveLimit(group);
       account(group);
     }
     return group;
@@ -239,9 +256,10 @@ public final class JobGroups {
    */
   void adopt(JobMembership member) {
     JobGroup group = member.group;
-    if (group.count(JobState.READY) == 0 && group.waitsFor(jobs.options()) == null) {
+    if (group.count(JobState.READY) == 0 && group.holdsBack(member.job, jobs.options()) == null) {
       group.lineOf(member.job).offered = member.job;
       move(member, Place.OFFERED);
+      jobs.ready.offered(member.job);
       account(group);
     } else {
       jobs.lifecycle.unlink(member.job);
@@ -316,13 +334,15 @@ public final class JobGroups {
     if (jobs.isRestoring()) {
       return;
     }
-    boolean open = group.waitsFor(jobs.options()) == null;
+    boolean open = group.closedBy(jobs.options()) == null;
+    boolean mayBegin = group.mayBegin(jobs.options());
     JobLine suspects = group.suspects();
     if (suspects != null) {
-      settle(suspects, open, arrived);
+      settle(suspects, open, mayBegin, arrived);
       open &= suspects.isEmpty() || !jobs.options().ordersGroups();
     }
-    settle(group.line, open, arrived);
+    settle(group.line, open, mayBegin, arrived);
+    GroupTurns.settled(group);
     updateBacklog(group);
     if (group.isUnused()) {
       remove(byName, group);
@@ -338,10 +358,14 @@ public final class JobGroups {
     group.accountedBytes = now;
   }
 
-  private void settle(JobLine line, boolean open, @Nullable QueueJob arrived) {
+  private void settle(JobLine line, boolean open, boolean mayBegin, @Nullable QueueJob arrived) {
+    if (!mayBegin && line.offered != null && !line.offered.isUnderWay()) {
+      withdraw(line);
+    }
     QueueOrder order = lineOrder();
     boolean isOrdered = jobs.options().ordersGroups();
-    QueueJob next = isOrdered ? line.next(order) : line.nextByProgress(order);
+    QueueJob next =
+        isOrdered ? line.next(order) : mayBegin ? line.nextByProgress(order) : line.nextUnderWay();
     QueueJob offered = line.offered;
     if (open
         && !isOrdered
@@ -403,21 +427,96 @@ public final class JobGroups {
   void optionsChanged(QueueOptions former) {
     QueueOptions now = jobs.options();
     Predicate<QueueOption> differs = option -> former.value(option) != now.value(option);
-    boolean rate = differs.test(QueueOption.GROUPRATE) || differs.test(QueueOption.GROUPWINDOW);
-    if (!rate && !differs.test(QueueOption.GROUPLEASED) && !differs.test(QueueOption.GROUPDEAD)) {
+    if (differs.test(QueueOption.COSTRATE) || differs.test(QueueOption.ORDER)) {
+      jobs.ready.restartTurns();
+    }
+    if (Stream.of(
+            QueueOption.GROUPRATE,
+            QueueOption.GROUPWINDOW,
+            QueueOption.GROUPLEASED,
+            QueueOption.GROUPDEAD,
+            QueueOption.GROUPACTIVE)
+        .noneMatch(differs)) {
       return;
     }
     boolean prioritizes = former.ordersGroups() && lineOrder() == QueueOrder.PRIORITY;
     List<JobGroup> affected =
-        select(group -> prioritizes || group.mayWait() || group.line.hasStarted());
+        select(group ->
+            prioritizes || group.mayWait() || group.line.hasStarted() || hasActiveLimit(group));
     affected.sort(BY_BACKLOG); // the order of their offers is the same on a replica
     for (JobGroup group : affected) {
-      if (rate && group.hold != null) {
-        throttle(group, 0);
-      } else {
-        settle(group, null);
-      }
+      boolean hasSameRate =
+          group.settings.value(GroupOption.GROUPRATE, former)
+              == group.settings.value(GroupOption.GROUPRATE, now);
+      limitsChanged(group, !hasSameRate || differs.test(QueueOption.GROUPWINDOW));
     }
+  }
+
+  private void limitsChanged(JobGroup group, boolean endsThrottle) {
+    applyActiveLimit(group);
+    if (endsThrottle && group.hold != null && !jobs.isRestoring()) {
+      throttle(group, 0);
+    } else {
+      settle(group, null);
+    }
+  }
+
+  private boolean hasActiveLimit(JobGroup group) {
+    return group.settings.value(GroupOption.GROUPACTIVE, jobs.options()) > 0;
+  }
+
+  /** Begins or ends counting a group's active jobs. A load brings its own. */
+  private void applyActiveLimit(JobGroup group) {
+    boolean applies = hasActiveLimit(group);
+    if (applies == group.limitsActive()) {
+      return;
+    }
+    if (!jobs.isRestoring()) {
+      group.forEach(job -> jobs.lifecycle.activate(job, applies && hasBegun(job)));
+    }
+    QueueOrder order = applies ? lineOrder() : null;
+    group.line.indexUnderWay(order);
+    JobLine suspects = group.suspects();
+    if (suspects != null) {
+      suspects.indexUnderWay(order);
+    }
+  }
+
+  private static boolean hasBegun(QueueJob job) {
+    return job.state == JobState.LEASED || (job.state != JobState.DEAD && job.flow().hasBegun());
+  }
+
+  /** Replaces the settings of a group. Another GROUPRATE ends its throttling. */
+  public void alter(JobGroup group, GroupSettings settings) {
+    GroupSettings former = group.settings;
+    QueueOptions options = jobs.options();
+    if (former.isEmpty()) {
+      altered.insert(group, RecordTable.hashOf(group));
+    }
+    altered.beforeChange(group);
+    group.settings = settings;
+    if (settings.isEmpty()) {
+      remove(altered, group);
+    }
+    boolean hadWeights = hasWeights();
+    weighted += countWeight(settings) - countWeight(former);
+    if (hadWeights != hasWeights() && options.costRate() == 0 && !jobs.isRestoring()) {
+      jobs.ready.restartTurns();
+    }
+    jobs.ready.reprice(group);
+    limitsChanged(
+        group,
+        former.value(GroupOption.GROUPRATE, options)
+            != settings.value(GroupOption.GROUPRATE, options));
+  }
+
+  private int countWeight(GroupSettings settings) {
+    return settings.value(GroupOption.WEIGHT, jobs.options()) == 1 ? 0 : 1;
+  }
+
+  /** Whether any group has a weight other than 1. */
+  boolean hasWeights() {
+    return weighted > 0;
   }
 
   /** After a queue is loaded, lets every group that may deliver offer its next job. */
@@ -425,7 +524,7 @@ public final class JobGroups {
     select(group -> true).forEach(group -> settle(group, null));
   }
 
-  private List<JobGroup> select(Predicate<JobGroup> filter) {
+  List<JobGroup> select(Predicate<JobGroup> filter) {
     List<JobGroup> selected = new ArrayList<>();
     byName.forEach(each -> {
       if (each instanceof JobGroup group && filter.test(group)) {
@@ -529,24 +628,34 @@ public final class JobGroups {
     }
   }
 
-  /** Passes the pauses and throttles of all groups to a visitor. */
+  /** Passes the pauses, throttles and settings of all groups to a visitor. */
   public void show(QueueVisitor image) {
     List<GroupHold> all = new ArrayList<>();
     holds.forEach(hold -> all.add((GroupHold) hold));
     all.sort(BY_NAME);
     all.forEach(hold -> hold.show(image));
+    List<JobGroup> withSettings = new ArrayList<>();
+    altered.forEach(group -> withSettings.add((JobGroup) group));
+    withSettings.sort(BY_NAME);
+    withSettings.forEach(group -> showSettings(group, image));
   }
 
-  /**
-   * Starts an incremental iteration that passes the pauses and throttles of all groups to a
-   * visitor.
-   */
-  public TableSnapshotIterator walk(QueueVisitor image) {
-    return holds.walk(hold -> ((GroupHold) hold).show(image));
+  private static void showSettings(JobGroup group, QueueVisitor image) {
+    if (!group.settings.isEmpty()) {
+      image.entry(QueueEntry.GROUP_SETTINGS, group.name(new Slice()), group.settings.text(), 0);
+    }
+  }
+
+  /** Starts the incremental iterations that pass the same to a visitor as {@link #show}. */
+  public List<TableSnapshotIterator> walk(QueueVisitor image) {
+    return List.of(
+        holds.walk(hold -> ((GroupHold) hold).show(image)),
+        altered.walk(group -> showSettings((JobGroup) group, image)));
   }
 
   public void moved() {
     holds.moved();
+    altered.moved();
   }
 
   /**

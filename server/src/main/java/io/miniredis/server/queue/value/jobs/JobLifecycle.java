@@ -314,11 +314,32 @@ public final class JobLifecycle {
       index(job);
     }
     countLease(job, true);
+    JobGroup group = job.group();
+    if (group != null
+        && group.limitsActive()
+        && (state == JobState.LEASED || state == JobState.DEAD)) {
+      activate(job, state == JobState.LEASED);
+    }
     job.throttled &= state == JobState.DELAYED;
     jobs.count(job, 1);
     scheduled(job, state == JobState.DELAYED && job.deliveries == 0 && !job.throttled);
     attributes.updateExpiry(job);
     jobs.arrived(job);
+  }
+
+  /**
+   * Sets whether a job counts for the GROUPACTIVE of its group, which a child never does. The
+   * caller must update the line that the job is in, and settle the group.
+   */
+  void activate(QueueJob job, boolean on) {
+    JobGroup group = job.group();
+    if (group != null && job.active != (on && job.flow().parent == null)) {
+      if (!job.ended) { // else it has left the index, and a snapshot has it already
+        beforeChange(job);
+      }
+      job.active = !job.active;
+      group.activeJobs += job.active ? 1 : -1;
+    }
   }
 
   private void scheduled(QueueJob job, boolean on) {
@@ -332,6 +353,7 @@ public final class JobLifecycle {
   public void deliver(QueueJob job, QueueConsumer consumer) {
     beforeChange(job);
     job.consumer = consumer;
+    jobs.ready.delivering(job);
     if (job.progress().reports() > 0) {
       attributes.progress(job, job.progress().next(0, ""));
     }

@@ -2,6 +2,7 @@ package io.miniredis.server.queue.value.jobs;
 
 import io.miniredis.server.queue.value.options.QueueOrder;
 import java.util.Objects;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -9,13 +10,22 @@ import org.jspecify.annotations.Nullable;
  * others wait in a linked list, whose head is this object.
  */
 public final class JobLine extends QueueNode {
-  private static final int OBJECT_BYTES = 48;
+  private static final int OBJECT_BYTES = 56;
+  private static final int SET_BYTES = 64;
+  private static final int ENTRY_BYTES = 40;
 
   @Nullable QueueJob offered;
   public @Nullable ColdGroup
       cold; // null unless the group has jobs on disk, and in a line of suspects
   private @Nullable QueueHeap heap; // the list by priority, in a priority queue
   private @Nullable StartedJobs started;
+
+  /**
+   * The waiting jobs that are {@linkplain QueueJob#isUnderWay under way}, if GROUPACTIVE applies.
+   */
+  private @Nullable TreeSet<QueueJob> underWay;
+
+  GroupTurns.@Nullable Turn turn; // of the offer
 
   public JobLine() {
     super(NO_RECORD);
@@ -58,20 +68,78 @@ public final class JobLine extends QueueNode {
     return started == null ? next(order) : started.before(next(order));
   }
 
+  /** Like {@link #nextByProgress}, for a group that may begin no further job. */
+  @Nullable QueueJob nextUnderWay() {
+    return underWay == null || underWay.isEmpty() ? null : underWay.first();
+  }
+
+  /** Whether the offer or a waiting job is under way. */
+  boolean hasUnderWay() {
+    return (offered != null && offered.isUnderWay()) || nextUnderWay() != null;
+  }
+
+  boolean indexesUnderWay() {
+    return underWay != null;
+  }
+
+  /**
+   * Begins or ends the index for {@link #nextUnderWay}.
+   *
+   * @param order that of the queue; null to drop the index
+   */
+  void indexUnderWay(@Nullable QueueOrder order) {
+    underWay =
+        order == null
+            ? null
+            : new TreeSet<>(order == QueueOrder.LIFO ? JobLine::newestFirst : JobLine::oldestFirst);
+    for (QueueNode node = after; order != null && node instanceof QueueJob job; node = node.after) {
+      rank(job);
+    }
+  }
+
+  /** A new line for the same group. */
+  JobLine sibling() {
+    JobLine other = new JobLine();
+    other.underWay = underWay == null ? null : new TreeSet<>(underWay.comparator());
+    return other;
+  }
+
+  private static int oldestFirst(QueueJob a, QueueJob b) {
+    return compare(a, b, Long.compare(a.due, b.due));
+  }
+
+  private static int newestFirst(QueueJob a, QueueJob b) {
+    return compare(a, b, Long.compare(b.due, a.due));
+  }
+
+  private static int compare(QueueJob a, QueueJob b, int byNumber) {
+    if (a.priority() != b.priority()) {
+      return Long.compare(a.priority(), b.priority());
+    } else if (a.isStarted() != b.isStarted()) {
+      return a.isStarted() ? -1 : 1;
+    } else if (a.isStarted()) {
+      return StartedJobs.ORDER.compare(a, b);
+    }
+    return byNumber != 0 ? byNumber : QueueJob.compareIds(a, b);
+  }
+
   boolean hasStarted() {
     return started != null;
   }
 
-  /**
-   * If the flow of this waiting job has begun, indexes the job in {@link StartedJobs}, so that
-   * {@link #nextByProgress} prefers it.
-   */
+  /** Adds a waiting job to the indexes of {@link #nextByProgress} and {@link #nextUnderWay}. */
   void rank(QueueJob job) {
     started = job.isStarted() ? StartedJobs.with(started, job) : started;
+    if (underWay != null && job.isUnderWay()) {
+      underWay.add(job);
+    }
   }
 
   void unrank(QueueJob job) {
     started = started == null ? null : started.without(job);
+    if (underWay != null && job.isUnderWay()) {
+      underWay.remove(job);
+    }
   }
 
   /** Adds a job at the front or the end, adjusting its sequence number to keep the list sorted. */
@@ -126,6 +194,8 @@ public final class JobLine extends QueueNode {
   }
 
   long bytes() {
-    return OBJECT_BYTES + (heap == null ? 0 : heap.bytes());
+    return OBJECT_BYTES
+        + (heap == null ? 0 : heap.bytes())
+        + (underWay == null ? 0 : SET_BYTES + (long) ENTRY_BYTES * underWay.size());
   }
 }

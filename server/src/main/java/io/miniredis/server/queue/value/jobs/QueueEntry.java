@@ -70,5 +70,11 @@ public enum QueueEntry {
    * One of the {@link RevokedLeases}. The key is the hash of the job's id, and the time is the end
    * of the lease. The value is empty.
    */
-  REVOKED_LEASE
+  REVOKED_LEASE,
+  /** The {@code GroupSettings} of a job group, by its name. It has no time. */
+  GROUP_SETTINGS,
+  /** The cost of the deliveries at the entry's time, for COSTRATE. */
+  COST_RATE,
+  /** The virtual time of the {@link GroupTurns} of a priority, which is the key. It has no time. */
+  TURN_CLOCK
 }

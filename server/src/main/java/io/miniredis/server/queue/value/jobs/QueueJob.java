@@ -4,6 +4,7 @@ import static io.miniredis.server.value.bytes.ByteArrayViews.LONG_LE;
 
 import io.miniredis.server.queue.value.options.JobLimits;
 import io.miniredis.server.queue.value.steps.DeferredGather;
+import io.miniredis.server.queue.value.steps.JobChildren;
 import io.miniredis.server.queue.value.steps.JobStep;
 import io.miniredis.server.value.bytes.Slice;
 import io.miniredis.server.value.table.PackedRecord;
@@ -39,6 +40,7 @@ public class QueueJob extends QueueNode {
   public boolean ended;
   boolean thawed; // has been on disk, so a scan of the ids may have missed it
   public boolean resets; // of a successor: it inherits nothing from a failed delivery
+  boolean active; // counts for the GROUPACTIVE of its group
 
   /** A job in a priority queue. */
   static final class Prioritized extends QueueJob {
@@ -223,6 +225,29 @@ public class QueueJob extends QueueNode {
     return d == null || d.progress == null ? JobProgress.NONE : d.progress;
   }
 
+  /**
+   * The progress that clients see. Each child that has ended counts as a report. Unless the worker
+   * has reported a progress of its own, that of a waiting parent is the share of its ended
+   * children.
+   */
+  public final JobProgress progressWithChildren() {
+    JobProgress own = progress();
+    long ended = flow().endedChildren();
+    if (ended == 0) {
+      return own;
+    }
+    JobChildren open = flow().open();
+    int percent = own.percent();
+    if (open != null
+        && open.count() > 0
+        && state != JobState.LEASED
+        && percent == 0
+        && own.message().isEmpty()) {
+      percent = 100 * (open.count() - open.unfinished()) / open.count();
+    }
+    return new JobProgress(own.reports() + ended, percent, own.message());
+  }
+
   /** The last failed attempts, the oldest first, in a new list. */
   public final List<JobAttempt> attempts() {
     JobDetails d = details;
@@ -263,6 +288,16 @@ public class QueueJob extends QueueNode {
     return flow != JobFlow.NONE
         && origin() == null
         && (flow.hasBegun() || (flow.parent != null && flow.parent.sharesQueue));
+  }
+
+  /** Whether GROUPACTIVE lets the job run in any case: it counts already, or it is a child. */
+  final boolean isUnderWay() {
+    return active || flow().parent != null;
+  }
+
+  /** What each delivery counts for COSTRATE. */
+  public final int cost() {
+    return limits().cost();
   }
 
   /** The tick at which the wait of a suspended job ends, or {@link JobStep#NEVER}. */

@@ -1,5 +1,6 @@
 package io.miniredis.server.queue.value.jobs;
 
+import io.miniredis.server.engine.spec.FeatureVersion;
 import io.miniredis.server.queue.value.QueueValue;
 import io.miniredis.server.queue.value.options.QueueOptions;
 import io.miniredis.server.value.bytes.Slice;
@@ -47,6 +48,7 @@ public final class QueueJobs {
       clock; // the last logged tick: ready and dead jobs get the same numbers on every server
 
   public Recycler recycler = Recycler.NONE;
+  public int featureVersion = FeatureVersion.FIRST; // the highest that a job has needed
 
   public QueueJobs(QueueOptions options) {
     this.options = options;
@@ -77,6 +79,9 @@ public final class QueueJobs {
   public JobGroups groups() {
     if (groups == null) {
       groups = new JobGroups(this);
+      if (!restoring) {
+        ready.restartTurns();
+      }
     }
     return groups;
   }
@@ -202,7 +207,7 @@ public final class QueueJobs {
   }
 
   /** Visits all jobs in memory, in no order. */
-  void forEach(Consumer<QueueJob> visitor) {
+  public void forEach(Consumer<QueueJob> visitor) {
     byId.forEach(visitor);
   }
 
@@ -343,6 +348,7 @@ public final class QueueJobs {
   public void endRestore() {
     restoring = false;
     if (groups != null) {
+      ready.resumeTurns();
       groups.settleAll();
     }
   }

@@ -1,6 +1,7 @@
 package io.miniredis.server.queue.value.jobs;
 
 import io.miniredis.server.queue.value.options.QueueOrder;
+import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -9,8 +10,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>They are in a linked list, in the order of their numbers, and in a priority queue also in a
  * heap. {@link StartedJobs} go first. Jobs that have lost a lease are with the {@link SuspectJobs},
- * and those that wait for their group with the {@link JobGroups}, which offer one job at a time.
- * Those on disk are in a {@link ColdList}.
+ * and those that wait for their group with the {@link JobGroups}, which offer one job at a time, in
+ * their {@link GroupTurns}. * Those on disk are in a {@link ColdList}.
  */
 public final class ReadyJobs {
   private final QueueJobs jobs;
@@ -19,6 +20,8 @@ public final class ReadyJobs {
   private final @Nullable QueueHeap heap; // in a priority queue
   private @Nullable StartedJobs started;
   private QueueNode passed = ready; // up to here, the list has only jobs of flows
+  private QueueNode passedGroups = ready; // and up to here, only those of flows or groups
+  private @Nullable GroupTurns turns; // null until there are weights, or memory gets short
   private @Nullable SuspectJobs suspects; // created with the first
 
   ReadyJobs(QueueJobs jobs, QueueOrder order) {
@@ -38,7 +41,9 @@ public final class ReadyJobs {
 
   /** The heap size, without this object and the jobs. */
   long bytes() {
-    return heapBytes() + (suspects == null ? 0 : suspects.bytes());
+    return heapBytes()
+        + (suspects == null ? 0 : suspects.bytes())
+        + (turns == null ? 0 : turns.bytes());
   }
 
   ColdList newColdList(ColdJobs cold) {
@@ -56,7 +61,9 @@ public final class ReadyJobs {
     if (jobs.cold != null) {
       jobs.cold.ready.thawNext(order, heap);
     }
-    QueueJob first = started == null ? first(ready, heap) : started.before(first(ready, heap));
+    QueueJob first = first(ready, heap);
+    first = turns == null || first == null ? first : turns.inPlaceOf(first);
+    first = started == null ? first : started.before(first);
     SuspectJobs s = suspects;
     QueueJob suspect = s == null ? null : first(s.ready, s.heap);
     if (s == null || suspect == null || !s.admits(suspect, spread())) {
@@ -70,8 +77,29 @@ public final class ReadyJobs {
     while (passed.after instanceof QueueJob job && job.flow().number() != 0) {
       passed = job;
     }
-    QueueJob thawed = jobs.cold == null ? null : jobs.cold.ready.thawBefore(passed.after);
-    return thawed == null && passed.after instanceof QueueJob job ? job : thawed;
+    return after(passed);
+  }
+
+  /** The oldest deliverable job that is in neither a flow nor a group, or null. */
+  public @Nullable QueueJob firstOutsideFlowsAndGroups() {
+    while (passedGroups.after instanceof QueueJob job
+        && (job.flow().number() != 0 || job.member() != null)) {
+      passedGroups = job;
+    }
+    return after(passedGroups);
+  }
+
+  private @Nullable QueueJob after(QueueNode node) {
+    QueueJob thawed = jobs.cold == null ? null : jobs.cold.ready.thawBefore(node.after);
+    return thawed == null && node.after instanceof QueueJob job ? job : thawed;
+  }
+
+  /** The jobs that the groups offer, in the order of their turns. */
+  public Iterable<QueueJob> offers() {
+    if (turns == null && jobs.groupsIfAny() != null) {
+      turns().resume();
+    }
+    return turns == null ? List.of() : turns.offers();
   }
 
   /**
@@ -81,7 +109,7 @@ public final class ReadyJobs {
    */
   public @Nullable QueueJob deliverableFor(QueueJob wanted) {
     JobGroup group = wanted.waitsForGroup() ? wanted.group() : null;
-    if (group != null && group.waitsFor(jobs.options()) != null) {
+    if (group != null && group.holdsBack(wanted, jobs.options()) != null) {
       return null;
     }
     QueueJob job = group != null && jobs.options().ordersGroups() ? group.offered() : wanted;
@@ -151,8 +179,9 @@ public final class ReadyJobs {
    * @param max the jobs up to the end of the page
    */
   void forEach(int max, JobPager page) {
-    JobPager listed =
+    JobPager merged =
         started == null ? page : new JobPager(JobState.READY, 0, max, started.mergingInto(page));
+    JobPager listed = turns == null ? merged : turns.reordering(merged, max);
     ColdList onDisk = onDisk();
     if (onDisk == null) {
       forEachReady(ready, heap, max, listed);
@@ -236,6 +265,7 @@ public final class ReadyJobs {
   void thawed(QueueJob job, ColdList from) {
     from.successorOf(job).precededBy(job);
     passed = passed != ready && job.due < passed.due ? job.before : passed;
+    passedGroups = passedGroups != ready && job.due < passedGroups.due ? job.before : passedGroups;
     enlisted(job);
   }
 
@@ -286,6 +316,7 @@ public final class ReadyJobs {
     job.due = oldest == null ? job.due : oldest.due - 1;
     readyList(job).after.precededBy(job);
     passed = job.flow().number() == 0 ? ready : passed;
+    passedGroups = job.flow().number() == 0 && job.member() == null ? ready : passedGroups;
     enlisted(job);
   }
 
@@ -320,6 +351,7 @@ public final class ReadyJobs {
    */
   private void enlisted(QueueJob job) {
     rank(job);
+    offered(job);
     QueueHeap h = heapFor(job);
     if (h != null) {
       h.add((QueueJob.Prioritized) job);
@@ -334,6 +366,12 @@ public final class ReadyJobs {
     unrank(job);
     if (job == passed) {
       passed = job.before;
+    }
+    if (job == passedGroups) {
+      passedGroups = job.before;
+    }
+    if (turns != null) {
+      turns.remove(job);
     }
     QueueHeap h = heapFor(job);
     if (h != null && job.state == JobState.READY && !((QueueJob.Prioritized) job).isOut()) {
@@ -359,6 +397,58 @@ public final class ReadyJobs {
   private void unrank(QueueJob job) {
     if (started != null) {
       started = started.without(job);
+    }
+  }
+
+  // ---- the turns of the groups
+
+  public GroupTurns turns() {
+    if (turns == null) {
+      turns = new GroupTurns(jobs);
+    }
+    return turns;
+  }
+
+  /** Notes that a job in the list may be the offer of a group. */
+  void offered(QueueJob job) {
+    if (turns != null) {
+      turns.add(job);
+    }
+  }
+
+  /** Notes a job that is about to be delivered. One that goes first uses no turn. */
+  void delivering(QueueJob job) {
+    if (turns != null && !goesFirst(job)) {
+      turns.charge(job);
+    }
+  }
+
+  /** Notes that the cost of a group's job, or the group's weight, has changed. */
+  void reprice(@Nullable JobGroup group) {
+    if (turns != null && group != null) {
+      turns.reprice(group);
+    }
+  }
+
+  /** Begins the turns anew, after a change of the rule that they follow. */
+  void restartTurns() {
+    if (turns != null || GroupTurns.isNeededBy(jobs)) {
+      turns().restart();
+    }
+  }
+
+  /** Continues the turns after a load. */
+  void resumeTurns() {
+    if (GroupTurns.isNeededBy(jobs)) {
+      turns().resume();
+    } else {
+      restartTurns();
+    }
+  }
+
+  public void showTurns(QueueVisitor image) {
+    if (turns != null) {
+      turns.showClocks(image);
     }
   }
 

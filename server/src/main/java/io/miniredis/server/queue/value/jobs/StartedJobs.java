@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * persisted.
  */
 final class StartedJobs {
-  private static final Comparator<QueueJob> ORDER =
+  static final Comparator<QueueJob> ORDER =
       Comparator.comparingLong(QueueJob::priority)
           .thenComparingLong(job -> job.flow().number())
           .thenComparing(job -> !job.flow().hasBegun())

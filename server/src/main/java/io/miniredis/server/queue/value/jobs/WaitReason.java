@@ -18,6 +18,10 @@ public enum WaitReason {
   SUSPENSION,
   /** The queue or group has reached its rate limit, RATE or GROUPRATE. */
   RATE,
+  /** GROUPACTIVE jobs of the group have begun, and the ready ones have not. */
+  ACTIVE,
+  /** The cost of the queue's next job does not fit into COSTRATE. */
+  COST,
   /**
    * The queue's next job is a suspected poison job, since its lease once expired. It is held back
    * to keep it apart from other suspects.
@@ -30,7 +34,7 @@ public enum WaitReason {
 
   /** The reasons that can apply to a job group. */
   public static Set<WaitReason> ofGroups() {
-    return EnumSet.range(PAUSE, RATE);
+    return EnumSet.of(PAUSE, DEAD, LEASE, RETRY, SUSPENSION, RATE, ACTIVE, MEMORY);
   }
 
   private final String label = name().toLowerCase(Locale.ROOT);

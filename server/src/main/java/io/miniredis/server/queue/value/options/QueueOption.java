@@ -47,7 +47,7 @@ public enum QueueOption {
   IDLE(Kind.TIME, 0),
   /** The maximum number of deliveries in each RATEWINDOW. */
   RATE(Kind.COUNT, 0),
-  /** The length of the sliding window of RATE. */
+  /** The length of the sliding window of RATE and COSTRATE. */
   RATEWINDOW(Kind.WINDOW, 1000),
   /** The maximum number of deliveries of one group in each GROUPWINDOW. */
   GROUPRATE(Kind.GROUP_RATE, 0),
@@ -64,7 +64,13 @@ public enum QueueOption {
   GROUPDEAD(Kind.SKIP_OR_HOLD, 0),
 
   /** The capacity of each group, counted as for MAXSIZE. 0 for no limit. */
-  GROUPSIZE(Kind.COUNT, 0);
+  GROUPSIZE(Kind.COUNT, 0),
+  /**
+   * The maximum number of jobs of one group that have been delivered, and have not ended or died.
+   */
+  GROUPACTIVE(Kind.COUNT, 0),
+  /** The maximum sum of the costs of the deliveries in each RATEWINDOW. */
+  COSTRATE(Kind.COSTS, 0);
 
   private static final double MAX_FACTOR = 1000;
 
@@ -73,6 +79,7 @@ public enum QueueOption {
     TIME(QueueOptions.MAX_MILLIS, "from 0 to " + QueueOptions.MAX_MILLIS + " milliseconds"),
     WINDOW(QueueOptions.MAX_MILLIS, "from 1 to " + QueueOptions.MAX_MILLIS + " milliseconds"),
     GROUP_RATE(100_000, "a number from 0 to 100000"), // each delivery copies the group's window
+    COSTS(QueueOptions.MAX_COST_RATE, "a number from 0 to " + QueueOptions.MAX_COST_RATE),
     PERCENT(100, "a percentage from 0 to 100"),
     BYTES(Long.MAX_VALUE, "a number of bytes"),
     ORDER("FIFO, LIFO or PRIORITY"), // as QueueOrder has them
@@ -114,7 +121,11 @@ public enum QueueOption {
 
   /** The {@link FeatureVersion} that has added the option. */
   public int featureVersion() {
-    return this == GROUPSIZE ? FeatureVersion.JOB_GROUP_LIMITS : FeatureVersion.FIRST;
+    return switch (this) {
+      case GROUPSIZE -> FeatureVersion.JOB_GROUP_LIMITS;
+      case GROUPACTIVE, COSTRATE -> FeatureVersion.GROUP_SHARES;
+      default -> FeatureVersion.FIRST;
+    };
   }
 
   /** Whether the value is text, and not a number. */

@@ -13,6 +13,8 @@ public final class QueueOptions {
   /** The maximum of a duration: a hundred years, in milliseconds. */
   public static final long MAX_MILLIS = 3_155_760_000_000L;
 
+  public static final long MAX_COST_RATE = 1_000_000_000_000_000L;
+
   /** The options of a queue that Q.PUT creates. */
   public static final QueueOptions DEFAULT =
       new QueueOptions(
@@ -85,8 +87,16 @@ public final class QueueOptions {
     return value(QueueOption.MAXSIZE);
   }
 
-  public long groupSize() {
-    return value(QueueOption.GROUPSIZE);
+  public long costRate() {
+    return value(QueueOption.COSTRATE);
+  }
+
+  /** The feature version that the options need which are not at their defaults. */
+  public int featureVersion() {
+    return Arrays.stream(QueueOption.values())
+        .filter(option -> value(option) != option.byDefault)
+        .mapToInt(QueueOption::featureVersion)
+        .reduce(FeatureVersion.FIRST, Math::max);
   }
 
   public QueueOrder order() {
