@@ -159,6 +159,7 @@ final class InfoMetrics {
       gauge queue_jobs{state="dead"} dead
       gauge queue_on_disk_jobs on_disk Jobs of a queue that have moved from memory to disk.
       gauge queue_on_disk_bytes disk_bytes Size of the jobs of a queue that are on disk.
+      gauge queue_paused paused 1 if a queue is paused.
       gauge queue_oldest_ready_seconds oldest_ready_ms Time since the oldest ready job became ready.
       gauge queue_unattended_seconds unattended_ms Time for which a job could have been delivered, while none was leased.
       gauge queue_stalled_seconds stalled_ms Time for which flows have waited for memory without progress. 0 on followers.
@@ -186,6 +187,8 @@ final class InfoMetrics {
       gauge cluster_member_healthy healthy 1 if a member answers, keeps up and has no alarm. Only the leader has it.
       gauge cluster_member_lag_bytes lag Committed changes that a member lacked at its last heartbeat. Only the leader has it.
       """;
+
+  private static final String COMPLETED_WITHIN = "completed_le_";
 
   private static final Map<String, String> STATUSES =
       Map.of("ok", "1", "err", "0", "up", "1", "down", "0");
@@ -229,6 +232,7 @@ final class InfoMetrics {
         .lines()
         .map(row -> row.split(" ", 4))
         .forEach(row -> metrics.addLabelledRow(row, metrics.queues));
+    metrics.addCompletions();
     metrics.addLabelledRow(LARGEST_GROUPS.split(" ", 4), metrics.largestGroups);
     metrics.addLabelledRow(OLDEST_GROUPS.split(" ", 4), metrics.oldestGroups);
     MEMBERS
@@ -305,6 +309,34 @@ final class InfoMetrics {
     });
   }
 
+  /** Adds the fields {@code completed}, {@code completed_ms} and {@code completed_le_MILLIS}. */
+  private void addCompletions() {
+    String metric = "queue_completion_seconds";
+    if (!queues.isEmpty()) {
+      addHeader(
+          "histogram", metric, "Time from the put of a job until it was done. 0 on followers.");
+    }
+    queues.forEach((labels, values) -> {
+      values.forEach((field, count) -> {
+        if (field.startsWith(COMPLETED_WITHIN)) {
+          String seconds = seconds(field.substring(COMPLETED_WITHIN.length()), 3);
+          addSample(metric + "_bucket{" + labels + ",le=\"" + seconds + "\"}", count);
+        }
+      });
+      String count = values.getOrDefault("completed", "0");
+      addSample(metric + "_bucket{" + labels + ",le=\"+Inf\"}", count);
+      addSample(metric + "_count{" + labels + '}', count);
+      addSample(
+          metric + "_sum{" + labels + '}',
+          Double.toString(shifted(values.getOrDefault("completed_ms", "0"), 3)));
+    });
+  }
+
+  /** The bound of a bucket, from milliseconds (3 digits) or microseconds (6). */
+  private static String seconds(String bound, int digits) {
+    return new BigDecimal(bound).movePointLeft(digits).stripTrailingZeros().toPlainString();
+  }
+
   private void addVersion() {
     addHeader("gauge", "info", "Version and transport of the server; always 1.");
     String labels = "{redis_version=\"%s\",transport=\"%s\",version=\"%s\"}";
@@ -368,8 +400,7 @@ final class InfoMetrics {
               addSample(metric + "_count", value);
             }
             default -> {
-              BigDecimal bound = new BigDecimal(part.substring(2)).movePointLeft(6);
-              String seconds = bound.stripTrailingZeros().toPlainString();
+              String seconds = seconds(part.substring(2), 6);
               addSample(metric + "_bucket{le=\"" + seconds + "\"}", value);
             }
           }

@@ -69,6 +69,23 @@ class InfoMetricsTest {
   }
 
   @Test
+  void aQueueHasItsPauseAndAHistogramOfTheTimesFromPutToDone() {
+    String figures =
+        "paused=1,completed=3,completed_ms=4500,completed_le_100=1,completed_le_1000=2";
+    assertThat(metrics("queue0:db=0," + figures + ",key=q\n"))
+        .contains(
+            "miniredis_queue_paused{db=\"0\",queue=\"q\"} 1\n",
+            """
+            # TYPE miniredis_queue_completion_seconds histogram
+            miniredis_queue_completion_seconds_bucket{db="0",queue="q",le="0.1"} 1
+            miniredis_queue_completion_seconds_bucket{db="0",queue="q",le="1"} 2
+            miniredis_queue_completion_seconds_bucket{db="0",queue="q",le="+Inf"} 3
+            miniredis_queue_completion_seconds_count{db="0",queue="q"} 3
+            miniredis_queue_completion_seconds_sum{db="0",queue="q"} 4.5
+            """);
+  }
+
+  @Test
   void theGroupsOfAQueueHaveItsLabelsAndTheirRanksOrOnRequestTheirNames() {
     String info =
         """
