@@ -63,6 +63,13 @@ def find(name):
     raise Failure(f"there is no benchmark '{name}': see benchmarks/run --list")
 
 
+def chosen(option, text, known):
+    """The names in the text of an option, which are separated by commas."""
+    if not set(text.split(",")) <= set(known):
+        raise Failure(f"--{option} takes some of {','.join(known)}, not {text}")
+    return text.split(",")
+
+
 def new_parser(name, description):
     """A parser with the options that every benchmark has."""
     def folder(text):

@@ -1,5 +1,5 @@
 """A RESP client that adds little time of its own."""
-import re, socket
+import io, re, socket
 
 from . import Failure
 
@@ -24,7 +24,7 @@ def command(*words):
 
 class Connection:
     """A connection to a port, by default of the loopback address."""
-    buffer = bytearray(1 << 20)  # shared: of several threads, only one may use other methods than call and exchange
+    buffer = bytearray(1 << 20)  # shared: of several threads, only one may use other methods than call, fields, pipeline and exchange
 
     def __init__(self, port, timeout=TIMEOUT_SECONDS, tls=None, host="127.0.0.1"):
         """`timeout` is in seconds, and `tls` an SSLContext."""
@@ -44,6 +44,16 @@ class Connection:
         self.socket.sendall(command(*words))
         with self.socket.makefile("rb") as stream:
             return read_reply(stream)
+
+    def fields(self, *words):
+        """Runs one command whose reply is a map, and returns that as a dict, which is empty for nil."""
+        reply = self.call(*words) or []
+        return dict(zip(reply[::2], reply[1::2]))
+
+    def pipeline(self, commands):
+        """Sends a list of encoded commands at once, and returns their replies as `call` does."""
+        replies = io.BytesIO(self.exchange(b"".join(commands)))
+        return [read_reply(replies) for _ in commands]
 
     def info(self, field):
         """A field of INFO, as text."""

@@ -39,7 +39,7 @@ import sys
 import tempfile
 import threading
 import time
-from collections.abc import Collection, Iterator
+from collections.abc import Iterator
 
 from harness import OURS, REDIS, ROOT, Failure, rabbitmq
 from harness.builds import (
@@ -50,6 +50,7 @@ from harness.builds import (
     peer_class_path,
     programs,
 )
+from harness.catalogue import chosen
 from harness.figures import Figures, percentile
 from harness.load import Driver
 from harness.resp import Connection
@@ -69,12 +70,6 @@ USES_DISK = True
 MIB, MIN_JOBS, PATIENCE_SECONDS = 1 << 20, 50, 3600
 PROBE_MILLIS, PROBE_KEYS = 10, 100
 PROBES = {"GET": ("GET", "{}"), "SET": ("SET", "{}", "value"), "EVAL": ("EVAL", "return redis.call('GET', KEYS[1])", "1", "{}")}
-
-
-def chosen(option: str, text: str, known: Collection[str]) -> list[str]:
-    if not set(text.split(",")) <= set(known):
-        raise Failure(f"--{option} takes some of {','.join(known)}, not {text}")
-    return text.split(",")
 
 
 def probe(port: int, words: tuple[str, ...], stop: threading.Event) -> list[float]:
