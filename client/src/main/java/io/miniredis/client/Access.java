@@ -42,6 +42,11 @@ final class Access extends ApiAccess {
   }
 
   @Override
+  public Map<String, Integer> values(GroupOptions options) {
+    return options.values();
+  }
+
+  @Override
   public Scope scope(RetryLaterException later) {
     return later.scope;
   }

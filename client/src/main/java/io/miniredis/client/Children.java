@@ -45,6 +45,16 @@ public interface Children<R> {
   /** Sets their priority, in place of the one that they inherit. */
   Children<R> withPriority(long priority);
 
+  /** Sets the {@linkplain PutOptions#withCost cost} of every child. They inherit none. */
+  Children<R> withCost(int cost);
+
+  /**
+   * Sets a {@linkplain PutOptions#withCost cost} for each child, in their order.
+   *
+   * @throws IllegalArgumentException unless there are as many costs as children
+   */
+  Children<R> withCosts(List<Integer> costs);
+
   /** Sets a header, beside those that they inherit. */
   Children<R> withHeader(String name, String value);
 }

@@ -26,6 +26,29 @@ public final class GroupInfo extends Reply {
     return fields.number("delayed");
   }
 
+  /** The number of {@link #delayed} jobs that have failed or were postponed. */
+  public long retrying() {
+    return fields.count("retrying");
+  }
+
+  /**
+   * The number of jobs that count for {@link QueueOptions#groupActive()}; empty if the group has no
+   * such limit.
+   */
+  public Optional<Long> active() {
+    return fields.optional("active").map(Long::valueOf);
+  }
+
+  /** Whether its puts wait, because it has reached its {@link QueueOptions#groupSize()}. */
+  public boolean full() {
+    return fields.count("full") != 0;
+  }
+
+  /** The options that {@link QueueAdmin#alterGroup} has set. */
+  public GroupOptions options() {
+    return GroupOptions.read(fields);
+  }
+
   /** The number of jobs that were delivered and not acknowledged yet. */
   public long leased() {
     return fields.number("leased");

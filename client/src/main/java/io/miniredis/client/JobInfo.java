@@ -82,6 +82,11 @@ public final class JobInfo<T> extends Reply {
     return fields.duration("timelimit");
   }
 
+  /** The {@linkplain PutOptions#withCost cost}; empty if it is 1, or the job is finished. */
+  public Optional<Integer> cost() {
+    return fields.optional("cost").map(Integer::valueOf);
+  }
+
   /** The queue from which a dead letter comes. */
   public Optional<String> origin() {
     return fields.optional("origin");
@@ -92,7 +97,10 @@ public final class JobInfo<T> extends Reply {
     return fields.optional("consumer");
   }
 
-  /** The last report of its consumer. */
+  /**
+   * The last report of its consumer. Without one, a job that waits in a gather has the percentage
+   * of its children that have ended.
+   */
   public Optional<Progress> progress() {
     return fields
         .optional("progress-message")
@@ -127,7 +135,7 @@ public final class JobInfo<T> extends Reply {
     }
   }
 
-  /** What a suspended job waits for, or why the group of a ready job delivers nothing. */
+  /** What a suspended job waits for, or why a ready job is held back. */
   public Optional<WaitReason> waitsFor() {
     return fields.waitReason();
   }
@@ -140,6 +148,21 @@ public final class JobInfo<T> extends Reply {
   /** The name of the step in which a suspended job waits. */
   public Optional<String> waitsIn() {
     return fields.optional("waits-in");
+  }
+
+  /** The number of children, if the job's last step is a gather; else 0. */
+  public long children() {
+    return fields.count("children");
+  }
+
+  /** The number of its {@link #children} that have not ended. */
+  public long childrenUnfinished() {
+    return fields.count("children-unfinished");
+  }
+
+  /** The number of its {@link #children} that have ended without success. */
+  public long childrenFailed() {
+    return fields.count("children-failed");
   }
 
   /** The queue that has no room for the job's children, with {@link WaitReason#MAXSIZE}. */

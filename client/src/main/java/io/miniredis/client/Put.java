@@ -13,9 +13,9 @@ public interface Put {
 
   /**
    * Whether the jobs are children of a {@linkplain Steps#gather gather}. They can have a group, a
-   * priority and headers, and are {@linkplain PutOptions#withImmediate immediate}. The server puts
-   * and numbers them when it suspends their parent, so {@link #ids} and {@link #send} give no IDs.
-   * If the gather has to wait for room, interceptors see them again.
+   * priority, costs and headers, and are {@linkplain PutOptions#withImmediate immediate}. The
+   * server puts and numbers them when it suspends their parent, so {@link #ids} and {@link #send}
+   * give no IDs. If the gather has to wait for room, interceptors see them again.
    */
   boolean isGather();
 

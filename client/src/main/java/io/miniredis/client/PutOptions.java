@@ -4,6 +4,7 @@ import io.miniredis.client.internal.Components;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +28,9 @@ public final class PutOptions {
     @Nullable Integer maxDeliveries;
     @Nullable Duration timeLimit;
     @Nullable String id;
+    @Nullable List<String> ids;
+    @Nullable Integer cost;
+    @Nullable List<Integer> costs;
     boolean replace;
     boolean reset;
     @Nullable Duration ttl;
@@ -44,6 +48,9 @@ public final class PutOptions {
       copy.maxDeliveries = maxDeliveries;
       copy.timeLimit = timeLimit;
       copy.id = id;
+      copy.ids = ids;
+      copy.cost = cost;
+      copy.costs = costs;
       copy.replace = replace;
       copy.reset = reset;
       copy.ttl = ttl;
@@ -71,6 +78,12 @@ public final class PutOptions {
           timeLimit,
           "id",
           id,
+          "ids",
+          ids,
+          "cost",
+          cost,
+          "costs",
+          costs,
           "replace",
           replace,
           "reset",
@@ -170,6 +183,52 @@ public final class PutOptions {
       v.id = id;
       v.replace = false;
     });
+  }
+
+  /**
+   * Sets an ID for each job of a {@link Queue#putAll(java.util.Collection, PutOptions) putAll}, in
+   * the order of the payloads. If one is taken, nothing is put, and the call throws an {@link
+   * IdTakenException}. A transaction of Spring cannot wait for that answer: there, put each job
+   * {@linkplain #withId with its ID}.
+   *
+   * @param ids all different, and no plain numbers
+   */
+  public PutOptions withIds(List<String> ids) {
+    List<String> copy = List.copyOf(ids);
+    return with(v -> v.ids = copy);
+  }
+
+  /**
+   * Sets what each delivery of the job counts for {@link QueueOptions#costRate()}, such as the
+   * tokens of a call, in place of {@linkplain #withCosts several costs}. The default is 1.
+   *
+   * @throws IllegalArgumentException if it is less than 1
+   */
+  public PutOptions withCost(int cost) {
+    checkCost(cost);
+    return with(v -> {
+      v.cost = cost;
+      v.costs = null;
+    });
+  }
+
+  /**
+   * Like {@link #withCost}, with a cost for each job of a {@link Queue#putAll(java.util.Collection,
+   * PutOptions) putAll}, in the order of the payloads.
+   */
+  public PutOptions withCosts(List<Integer> costs) {
+    List<Integer> copy = List.copyOf(costs);
+    copy.forEach(PutOptions::checkCost);
+    return with(v -> {
+      v.costs = copy;
+      v.cost = null;
+    });
+  }
+
+  private static void checkCost(int cost) {
+    if (cost < 1) {
+      throw new IllegalArgumentException("the cost of a job must be at least 1, was " + cost);
+    }
   }
 
   /**
@@ -300,6 +359,21 @@ public final class PutOptions {
   /** The ID; null lets the server generate one. */
   public @Nullable String id() {
     return values.id;
+  }
+
+  /** The ID of each job of a batch; null lets the server generate them. */
+  public @Nullable List<String> ids() {
+    return values.ids;
+  }
+
+  /** The cost of every job; null for 1, or for {@link #costs}. */
+  public @Nullable Integer cost() {
+    return values.cost;
+  }
+
+  /** The cost of each job of a batch; null if all have the same {@link #cost}. */
+  public @Nullable List<Integer> costs() {
+    return values.costs;
   }
 
   /** Whether the job takes the place of a job with the same ID. */

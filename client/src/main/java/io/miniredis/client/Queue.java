@@ -128,7 +128,14 @@ public interface Queue<T> {
    */
   List<String> putAll(Collection<? extends T> payloads) throws InterruptedException;
 
-  /** Like {@link #putAll(Collection)}, with options for every job. They must not contain an ID. */
+  /**
+   * Like {@link #putAll(Collection)}, with options for every job. They may have {@linkplain
+   * PutOptions#withIds an ID} and {@linkplain PutOptions#withCosts a cost} for each.
+   *
+   * @throws IdTakenException if one of the IDs is taken
+   * @throws IllegalArgumentException if the options have a single ID, or another number of IDs or
+   *     costs than there are payloads
+   */
   List<String> putAll(Collection<? extends T> payloads, PutOptions options)
       throws InterruptedException;
 
@@ -251,7 +258,9 @@ public interface Queue<T> {
 
   /**
    * Waits until a job is dead or finished, and passes its progress to a listener in the calling
-   * thread. Of reports in quick succession the listener may get only the last.
+   * thread. Of reports in quick succession the listener may get only the last. For a job that waits
+   * in a {@linkplain Steps#gather gather} and has reported nothing itself, the progress is the
+   * percentage of its children that have ended.
    *
    * @return the final state of the job
    * @throws NoSuchJobException if the job is unknown, or has ended and is not kept

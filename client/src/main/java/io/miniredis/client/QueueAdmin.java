@@ -112,6 +112,12 @@ public interface QueueAdmin<T> {
    */
   long retryAllFrom(String step);
 
+  /**
+   * Ends the backoff of all failed jobs, as after an outage; returns their number. A job that was
+   * put with a delay keeps it.
+   */
+  long wakeAll();
+
   /** Removes all ready, delayed and dead jobs; returns their number. */
   long purge();
 
@@ -126,10 +132,31 @@ public interface QueueAdmin<T> {
   GroupInfo group(String name);
 
   /**
-   * Returns the job groups that have jobs or are paused, in no order. The stream fetches them in
-   * pages as it is consumed. A group that exists all the while comes at least once, rarely twice.
+   * Returns the job groups that have jobs, a pause or options of their own, in no order. The stream
+   * fetches them in pages as it is consumed. A group that exists all the while comes at least once,
+   * rarely twice.
    */
   Stream<GroupInfo> groups();
+
+  /** Like {@link #groups}, but only those with {@linkplain GroupInfo#options their own options}. */
+  Stream<GroupInfo> alteredGroups();
+
+  /**
+   * Gives a job group its own limits or a weight. Options that are not set keep their values. They
+   * stay while the group has no jobs, and when the queue is declared again.
+   *
+   * @throws NoSuchQueueException if the queue does not exist
+   * @throws QueueCommandException if a value is out of range; nothing is changed then
+   * @throws IllegalArgumentException if no option is set
+   */
+  void alterGroup(String name, GroupOptions options);
+
+  /**
+   * Removes all options of a job group, which then has the limits of the queue and a weight of 1.
+   *
+   * @throws NoSuchQueueException if the queue does not exist
+   */
+  void resetGroup(String name);
 
   /**
    * Returns the IDs of a group's ready, delayed, leased, suspended and dead jobs, each state in the
@@ -151,10 +178,7 @@ public interface QueueAdmin<T> {
    */
   long retryGroup(String name, String origin);
 
-  /**
-   * Ends the backoff of a job group's failed jobs; returns their number. A job that was put with a
-   * delay keeps it.
-   */
+  /** Like {@link #wakeAll}, for one job group. */
   long wakeGroup(String name);
 
   /** Like {@link #pause()}, for one job group, which need not have jobs yet. */
@@ -173,8 +197,9 @@ public interface QueueAdmin<T> {
   long purgeGroup(String name, JobState state);
 
   /**
-   * Removes all jobs of a job group, with their history, results, steps and deduplication IDs. A
-   * running job ends as after {@link Queue#cancel}. Dead letters in another queue stay.
+   * Removes all jobs of a job group, with their history, results, steps and deduplication IDs, and
+   * the group's own options. A running job ends as after {@link Queue#cancel}. Dead letters in
+   * another queue stay.
    *
    * @return the number of unfinished and dead jobs that were removed
    */

@@ -145,7 +145,7 @@ public final class QueueInfo extends Reply {
     return fields.duration("history-age");
   }
 
-  /** Whether the rate limit allows no delivery now. */
+  /** Whether the limit on the rate or on the cost allows no delivery now. */
   public boolean throttled() {
     return fields.flag("throttled");
   }
@@ -158,7 +158,7 @@ public final class QueueInfo extends Reply {
     return Set.of("nothing", "since-fsync").contains(fields.text("crash-loses"));
   }
 
-  /** The number of job groups that have jobs or are paused. */
+  /** The number of job groups that have jobs, a pause or options of their own. */
   public long groups() {
     return fields.number("groups");
   }
@@ -171,6 +171,11 @@ public final class QueueInfo extends Reply {
   /** The number of job groups that a dead job holds: see {@link GroupDead#HOLD}. */
   public long groupsHeld() {
     return fields.number("groups-held");
+  }
+
+  /** The number of job groups with {@linkplain QueueAdmin#alterGroup options of their own}. */
+  public long groupsAltered() {
+    return fields.count("groups-altered");
   }
 
   /** Why no ready job can be delivered; empty if one can, or none is ready. */

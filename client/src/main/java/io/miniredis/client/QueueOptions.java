@@ -36,7 +36,9 @@ public final class QueueOptions {
           Map.entry("IDLE", "0"),
           Map.entry("RATE", "0"),
           Map.entry("RATEWINDOW", "1000"),
+          Map.entry("COSTRATE", "0"),
           Map.entry("GROUPLEASED", "1"),
+          Map.entry("GROUPACTIVE", "0"),
           Map.entry("GROUPSIZE", "0"),
           Map.entry("GROUPDEAD", "SKIP"),
           Map.entry("GROUPRATE", "0"),
@@ -297,6 +299,22 @@ public final class QueueOptions {
     return with("GROUPLEASED", jobs).checkOrder();
   }
 
+  /** The maximum number of jobs of one job group that have begun and not ended; default 0. */
+  public int groupActive() {
+    return (int) number("GROUPACTIVE");
+  }
+
+  /**
+   * Limits the jobs of each job group from their first delivery until they end or die, so also
+   * while they are suspended or wait for a retry. Children never count, and never wait for it. It
+   * needs a {@link #groupLeased()} other than 1, since an ordered group has one job at a time.
+   *
+   * @param jobs 0 for no limit
+   */
+  public QueueOptions withGroupActive(int jobs) {
+    return with("GROUPACTIVE", jobs);
+  }
+
   /** Whether a dead job holds up its job group; default {@link GroupDead#SKIP}. */
   public GroupDead groupDead() {
     return Fields.constant(value("GROUPDEAD"), GroupDead.UNKNOWN);
@@ -363,12 +381,48 @@ public final class QueueOptions {
    *
    * @param jobs 0 for no limit
    * @param window at least 1 ms
+   * @throws IllegalArgumentException if these options have a {@link #costRate()} with another
+   *     window
    */
   public QueueOptions withRate(int jobs, Duration window) {
-    return with("RATE", jobs).with("RATEWINDOW", window);
+    return withRateLimit("RATE", jobs, window, costRate());
   }
 
-  /** The window of {@link #rate()}; default 1 second. */
+  /** The maximum sum of the costs of the deliveries in each {@link #rateWindow}; default 0. */
+  public long costRate() {
+    return number("COSTRATE");
+  }
+
+  /**
+   * Limits the sum of the {@linkplain PutOptions#withCost costs} in every sliding window, over all
+   * consumers. Every delivery is charged, also a retry. A job that costs more than the limit runs
+   * alone in a window.
+   *
+   * @param cost 0 for no limit
+   * @param window at least 1 ms; a queue has one for this limit and for {@link #rate()}
+   * @throws IllegalArgumentException if these options have a {@link #rate()} with another window
+   */
+  public QueueOptions withCostRate(long cost, Duration window) {
+    return withRateLimit("COSTRATE", cost, window, rate());
+  }
+
+  /** Sets one of the two limits that share RATEWINDOW, and never changes what the other means. */
+  private QueueOptions withRateLimit(String name, long limit, Duration window, long otherLimit) {
+    if (otherLimit == 0) {
+      return with(name, limit).with("RATEWINDOW", window);
+    }
+    if (limit != 0 && window.toMillis() != rateWindow().toMillis()) {
+      throw new IllegalArgumentException(
+          "the rate and the cost rate of a queue need the same window, had "
+              + rateWindow().toMillis()
+              + " ms and "
+              + window.toMillis()
+              + " ms");
+    }
+    return with(name, limit);
+  }
+
+  /** The window of {@link #rate()} and {@link #costRate()}; default 1 second. */
   public Duration rateWindow() {
     return time("RATEWINDOW");
   }

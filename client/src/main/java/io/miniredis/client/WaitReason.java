@@ -1,6 +1,6 @@
 package io.miniredis.client;
 
-/** Why a queue or a job group delivers no job, or why a job is suspended. */
+/** Why a queue or a job group delivers no job, or why a job is held back or suspended. */
 public enum WaitReason {
   /** It is paused. */
   PAUSE,
@@ -18,7 +18,7 @@ public enum WaitReason {
   ISOLATION,
   /** All ready jobs of the queue wait for their groups. */
   GROUP,
-  /** Memory is short: the queue holds back deliveries, or the job's gather waits. */
+  /** Memory is short: the queue or the group holds back deliveries, or the job's gather waits. */
   MEMORY,
   /** The job's gather waits for room in {@link JobInfo#fullQueue}. */
   MAXSIZE,
@@ -28,6 +28,10 @@ public enum WaitReason {
   VALUE,
   /** The job waits in {@link Steps#sleep}. */
   SLEEP,
+  /** The group has reached its {@link QueueOptions#groupActive()}. */
+  ACTIVE,
+  /** The next job of the queue does not fit into its {@link QueueOptions#costRate()}. */
+  COST,
   /** Sent by a newer server, and not known to this client. */
   UNKNOWN
 }

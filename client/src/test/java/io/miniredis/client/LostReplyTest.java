@@ -33,6 +33,7 @@ class LostReplyTest {
   private static final Codec<String> TEXT = Codec.string();
   private static final PutOptions PLAIN = PutOptions.defaults();
   private static final QueueOptions OPTIONS = QueueOptions.defaults().withJitter(0);
+  private static final GroupOptions WEIGHTED = GroupOptions.defaults().withWeight(2);
 
   private final TestServer server = TestServer.withJournal();
   private final MiniRedisQueues queues = server.connect();
@@ -67,6 +68,7 @@ class LostReplyTest {
         call("putIfAbsent", () -> queue.putIfAbsent("later", "x", PLAIN)),
         call("putNowait", () -> queue.putNowait("x")),
         call("putAll", () -> queue.putAll(List.of("x", "y"))),
+        call("putAll", () -> queue.putAll(List.of("x", "y"), PLAIN.withIds(List.of("a", "b")))),
         call("putAllNowait", () -> queue.putAllNowait(List.of("x", "y"), PLAIN)),
         call("get", () -> queue.get().payload()),
         call("getBatch", () -> queue.getBatch(1, HOUR).size()),
@@ -99,9 +101,13 @@ class LostReplyTest {
         call("retryFrom", () -> admin.retryFrom("dead", "step")),
         call("retryAll", () -> admin.retryAll()),
         call("retryAllFrom", () -> admin.retryAllFrom("step")),
+        call("wakeAll", () -> admin.wakeAll()),
         call("purge", () -> admin.purge()),
         call("group", () -> admin.group("g").delayed()),
         call("groups", () -> admin.groups().count()),
+        call("alteredGroups", () -> admin.alteredGroups().count()),
+        action("alterGroup", () -> admin.alterGroup("g", WEIGHTED)),
+        action("resetGroup", () -> admin.resetGroup("weighted")),
         call("jobsOfGroup", () -> admin.jobsOfGroup("g").toList()),
         action("pauseGroup", () -> admin.pauseGroup("g")),
         action("resumeGroup", () -> admin.resumeGroup("g")),
@@ -220,6 +226,7 @@ class LostReplyTest {
     server.call("Q.FAIL", "q", queue.getNowait().id(), "DEAD", "STEP", "step");
     held = queue.getNowait();
     admin.repeat("hourly", HOUR, "x");
+    admin.alterGroup("weighted", WEIGHTED);
     server.journal().clear();
   }
 
@@ -236,6 +243,7 @@ class LostReplyTest {
             info.totalFailed(),
             info.paused(),
             info.groupsPaused(),
+            info.groupsAltered(),
             admin.repeats().size())
         .toString();
   }

@@ -1015,7 +1015,7 @@ class StepsTest {
         put -> (put.isGather() ? put.withOptions(put.options().withDelay(DAY)) : put).send());
     String id = start(steps -> steps.gather("x", Children.of(children, List.of("a"))));
     assertThatThrownBy(() -> result(id))
-        .hasMessageContaining("can only have a group, a priority and headers");
+        .hasMessageContaining("can only have a group, a priority, costs and headers");
   }
 
   @Test

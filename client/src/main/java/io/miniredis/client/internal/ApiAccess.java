@@ -4,6 +4,7 @@ import io.miniredis.client.Batch;
 import io.miniredis.client.Codec;
 import io.miniredis.client.ConsumerInfo;
 import io.miniredis.client.GroupInfo;
+import io.miniredis.client.GroupOptions;
 import io.miniredis.client.Job;
 import io.miniredis.client.JobInfo;
 import io.miniredis.client.JsonCodec;
@@ -64,6 +65,8 @@ public abstract class ApiAccess {
   public abstract List<Optional<byte[]>> close(Batch<?> batch);
 
   public abstract Map<String, String> values(QueueOptions options);
+
+  public abstract Map<String, Integer> values(GroupOptions options);
 
   public abstract Scope scope(RetryLaterException later);
 

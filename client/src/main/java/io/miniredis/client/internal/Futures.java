@@ -1,5 +1,6 @@
 package io.miniredis.client.internal;
 
+import io.miniredis.client.IdTakenException;
 import io.miniredis.client.NoSuchJobException;
 import io.miniredis.client.NoSuchQueueException;
 import io.miniredis.client.NotLeasedException;
@@ -144,6 +145,8 @@ public final class Futures {
       copy = new QueueEmptyException(message);
     } else if (problem instanceof QueueShutDownException) {
       copy = new QueueShutDownException(message);
+    } else if (problem instanceof IdTakenException) {
+      copy = new IdTakenException(message);
     } else if (problem instanceof NoSuchQueueException) {
       copy = new NoSuchQueueException(message);
 

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 public enum CommandName implements CommandPolicy {
   CREATE("Q.CREATE"),
   ALTER("Q.ALTER"),
+  ALTERGROUP("Q.ALTERGROUP"),
   PUT("Q.PUT"),
   MPUT("Q.MPUT"),
   UPDATE("Q.UPDATE"),

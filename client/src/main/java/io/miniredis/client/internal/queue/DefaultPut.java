@@ -1,6 +1,7 @@
 package io.miniredis.client.internal.queue;
 
 import io.miniredis.client.Codec;
+import io.miniredis.client.IdTakenException;
 import io.miniredis.client.MiniRedisQueues;
 import io.miniredis.client.PutInterceptor;
 import io.miniredis.client.PutOptions;
@@ -98,8 +99,10 @@ public final class DefaultPut implements FrameworkPut {
   private DefaultPut(Call call, PutOptions options, @Nullable String generatedId, int position) {
     if (call.batch && call.gather == null && options.id() != null) {
       throw new IllegalArgumentException(
-          LogText.escape("several jobs cannot share an id, was " + options.id()));
+          LogText.escape("several jobs cannot share an id, was " + options.id() + ": use withIds"));
     }
+    checkOneForEach(call, "IDs", options.ids());
+    checkOneForEach(call, "costs", options.costs());
     if (!options.isReplace() && (options.isReset() || options.maxDelay() != null)) {
       throw new IllegalArgumentException(
           "reset and debounce need a put that replaces, was " + options);
@@ -108,6 +111,19 @@ public final class DefaultPut implements FrameworkPut {
     this.options = options;
     this.generatedId = generatedId;
     this.position = position;
+  }
+
+  private static void checkOneForEach(Call call, String name, @Nullable List<?> values) {
+    if (values == null) {
+      return;
+    }
+    if (!call.batch) {
+      throw new IllegalArgumentException("only putAll takes a list of " + name);
+    }
+    if (values.size() != call.payloads.size()) {
+      throw new IllegalArgumentException(
+          call.payloads.size() + " jobs need as many " + name + ", had " + values.size());
+    }
   }
 
   /**
@@ -197,8 +213,7 @@ public final class DefaultPut implements FrameworkPut {
   @Override
   public PutProbes.Check check() {
     long bytes = call.payloads.stream().mapToLong(payload -> payload.length).sum();
-    boolean hasPriority = options().priority() != null;
-    return client().probes().ofPut(queue(), call.batch, call.followUp, hasPriority, bytes);
+    return client().probes().ofPut(queue(), call.batch, call.followUp, options, bytes);
   }
 
   @Override
@@ -229,7 +244,7 @@ public final class DefaultPut implements FrameworkPut {
   public List<String> ids() {
     String id = id();
     if (id == null) {
-      return List.of();
+      return Objects.requireNonNullElse(options.ids(), List.of());
     }
     return call.batch
         ? IntStream.range(0, call.payloads.size()).mapToObj(i -> id + "-" + i).toList()
@@ -238,11 +253,11 @@ public final class DefaultPut implements FrameworkPut {
 
   @Override
   public boolean needsReply() {
-    return call.outcome.needsReply;
+    return call.outcome.needsReply || options.ids() != null;
   }
 
   private @Nullable String id() {
-    return options.id() == null ? generatedId : options.id();
+    return options.id() == null && options.ids() == null ? generatedId : options.id();
   }
 
   @Override
@@ -386,6 +401,10 @@ public final class DefaultPut implements FrameworkPut {
           : PendingPuts.noRoom();
     }
     if (reply instanceof Long) {
+      if (options.ids() != null) {
+        throw new IdTakenException(
+            "an ID of the batch is taken in " + call.queue + ", so none of its jobs was put");
+      }
       call.outcome.takenId = id();
       return List.of();
     }

@@ -4,6 +4,7 @@ import io.lettuce.core.protocol.CommandArgs;
 import io.miniredis.client.Codec;
 import io.miniredis.client.ConsumerInfo;
 import io.miniredis.client.GroupInfo;
+import io.miniredis.client.GroupOptions;
 import io.miniredis.client.JobInfo;
 import io.miniredis.client.JobState;
 import io.miniredis.client.NoSuchJobException;
@@ -16,6 +17,7 @@ import io.miniredis.client.StepInfo;
 import io.miniredis.client.internal.ApiAccess;
 import io.miniredis.client.internal.Fields;
 import io.miniredis.client.internal.Futures;
+import io.miniredis.client.internal.LogText;
 import io.miniredis.client.internal.Replies;
 import io.miniredis.client.internal.Utf8;
 import io.miniredis.client.internal.connection.Request;
@@ -24,11 +26,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -43,6 +47,7 @@ final class DefaultQueueAdmin<T> implements QueueAdmin<T> {
 
   private final RequestRouter router;
   private final WorkerRegistry workers;
+  private final GroupLimits groupLimits;
   private final String queueName;
   private final byte[] key;
   private final Codec<T> codec;
@@ -50,6 +55,7 @@ final class DefaultQueueAdmin<T> implements QueueAdmin<T> {
   DefaultQueueAdmin(DefaultAsyncQueue<T> queue) {
     this.router = queue.client().connections().router();
     this.workers = queue.client().workers();
+    this.groupLimits = queue.client().groupLimits;
     this.queueName = queue.name();
     this.key = Utf8.bytes(queue.name());
     this.codec = queue.codec();
@@ -192,6 +198,11 @@ final class DefaultQueueAdmin<T> implements QueueAdmin<T> {
   }
 
   @Override
+  public long wakeAll() {
+    return retryMany(arguments().add("ALL").add("WAKE"));
+  }
+
+  @Override
   public long purge() {
     return callOnce(CommandName.PURGE, arguments());
   }
@@ -209,7 +220,37 @@ final class DefaultQueueAdmin<T> implements QueueAdmin<T> {
 
   @Override
   public Stream<GroupInfo> groups() {
-    return scan(CommandName.GROUPS, null).map(map -> ApiAccess.get().groupInfo(new Fields(map)));
+    return scanGroups(UnaryOperator.identity());
+  }
+
+  @Override
+  public Stream<GroupInfo> alteredGroups() {
+    return scanGroups(arguments -> arguments.add("ALTERED"));
+  }
+
+  private Stream<GroupInfo> scanGroups(UnaryOperator<CommandArgs<byte[], byte[]>> filter) {
+    return scan(CommandName.GROUPS, cursor -> filter.apply(arguments().add(cursor)))
+        .map(map -> ApiAccess.get().groupInfo(new Fields(map)));
+  }
+
+  @Override
+  public void alterGroup(String name, GroupOptions options) {
+    CommandArgs<byte[], byte[]> arguments = Request.arguments(key, name);
+    Map<String, Integer> values = ApiAccess.get().values(options);
+    if (values.isEmpty()) {
+      throw new IllegalArgumentException(
+          "no option is set for job group "
+              + LogText.escape(name)
+              + ": to remove its options, use resetGroup");
+    }
+    values.forEach((option, value) -> arguments.add(option).add(value.longValue()));
+    groupLimits.onOptions(queueName, options);
+    call(QueueCommands.text(CommandName.ALTERGROUP, arguments));
+  }
+
+  @Override
+  public void resetGroup(String name) {
+    call(QueueCommands.text(CommandName.ALTERGROUP, Request.arguments(key, name).add("RESET")));
   }
 
   @Override
@@ -223,7 +264,11 @@ final class DefaultQueueAdmin<T> implements QueueAdmin<T> {
       }
     }
     // Pages miss a job that moves between two of them; the cursor does not.
-    scan(CommandName.PEEK, name).map(Replies::text).forEach(ids::add);
+    scan(
+            CommandName.PEEK,
+            cursor -> arguments().add("CURSOR").add(cursor).add("GROUP").add(Utf8.bytes(name)))
+        .map(Replies::text)
+        .forEach(ids::add);
     return ids.stream();
   }
 
@@ -274,27 +319,22 @@ final class DefaultQueueAdmin<T> implements QueueAdmin<T> {
     return callOnce(CommandName.PURGE, ofGroup(name).add("ERASE"));
   }
 
-  private Stream<@Nullable Object> scan(CommandName command, @Nullable String group) {
+  private Stream<@Nullable Object> scan(
+      CommandName command, Function<String, CommandArgs<byte[], byte[]>> fromCursor) {
     return Stream.iterate(
-            Optional.of(page(command, "0", group)),
+            Optional.of(page(command, fromCursor.apply("0"))),
             Optional::isPresent,
             last ->
                 last.map(Page::cursor)
                     .filter(next -> !next.equals("0"))
-                    .map(next -> page(command, next, group)))
+                    .map(next -> page(command, fromCursor.apply(next))))
         .flatMap(page -> page.orElseThrow().elements.stream());
   }
 
   private record Page(String cursor, List<@Nullable Object> elements) {}
 
-  private Page page(CommandName command, String cursor, @Nullable String group) {
-    CommandArgs<byte[], byte[]> arguments =
-        command == CommandName.PEEK ? arguments().add("CURSOR") : arguments();
-    arguments.add(cursor).add("COUNT").add(PAGE);
-    if (group != null) {
-      arguments.add("GROUP").add(Utf8.bytes(group));
-    }
-    List<@Nullable Object> reply = query(command, arguments, Replies::list);
+  private Page page(CommandName command, CommandArgs<byte[], byte[]> arguments) {
+    List<@Nullable Object> reply = query(command, arguments.add("COUNT").add(PAGE), Replies::list);
     return new Page(Replies.text(reply.get(0)), Replies.list(reply.get(1)));
   }
 

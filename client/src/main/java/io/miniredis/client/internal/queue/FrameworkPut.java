@@ -28,7 +28,10 @@ public interface FrameworkPut extends Put {
   /** Whether the caller has said how long to wait for room, or not to wait. */
   boolean hasOwnWait();
 
-  /** Whether it cannot be deferred because its caller needs the reply, as putIfAbsent does. */
+  /**
+   * Whether it cannot be deferred because its caller needs the reply, as putIfAbsent and a putAll
+   * with IDs do.
+   */
   boolean needsReply();
 
   boolean isOf(MiniRedisQueues client);

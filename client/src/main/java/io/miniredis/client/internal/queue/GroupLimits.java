@@ -1,5 +1,7 @@
 package io.miniredis.client.internal.queue;
 
+import io.miniredis.client.GroupOptions;
+import io.miniredis.client.QueueInfo;
 import io.miniredis.client.QueueOptions;
 import io.miniredis.client.internal.Utf8;
 import io.miniredis.client.internal.connection.RequestRouter;
@@ -27,14 +29,30 @@ final class GroupLimits {
     }
     router
         .send(QueueCommands.info(Utf8.bytes(queue)))
-        .whenComplete(
-            (info, problem) -> answer.complete(problem == null && info.options().groupSize() > 0));
+        .whenComplete((info, problem) -> answer.complete(problem == null && mayHaveLimit(info)));
     return answer;
+  }
+
+  /**
+   * Q.INFO does not tell which options single groups have. One of them is taken for a GROUPSIZE
+   * only where groups keep their order, so that weights alone do not end the pipelining of puts.
+   */
+  private static boolean mayHaveLimit(QueueInfo info) {
+    QueueOptions options = info.options();
+    return options.groupSize() > 0 || (info.groupsAltered() > 0 && options.groupLeased() == 1);
   }
 
   /** Notes the options that this client gives to a queue. */
   void onOptions(String queue, QueueOptions options) {
     if (options.groupSize() > 0) {
+      markLimited(queue);
+    }
+  }
+
+  /** Notes the options that this client gives to one group of a queue. */
+  void onOptions(String queue, GroupOptions options) {
+    Integer size = options.groupSize();
+    if (size != null && size > 0) {
       markLimited(queue);
     }
   }

@@ -86,6 +86,7 @@ public final class PutCommand {
       @Nullable String token) {
     List<String> words = jobOptions(options);
     add(words, isBatch ? "IDPREFIX" : "ID", isBatch && id != null ? id + "-" : id);
+    addEach(words, "IDS", options.ids());
     addFlag(words, "FOLLOWUP", followUp);
     addFlag(words, "FORCE", force);
     add(words, "TOKEN", token);
@@ -103,10 +104,26 @@ public final class PutCommand {
     addMillis(words, "TIMELIMIT", options.timeLimit());
     addMillis(words, "TTL", options.ttl());
     add(words, "GROUP", options.group());
+    add(words, "COST", hasCost(options) ? options.cost() : null);
+    addEach(words, "COSTS", hasCost(options) ? options.costs() : null);
     options.headers().forEach((name, value) -> Collections.addAll(words, "HEADER", name, value));
     addFlag(words, "REPLACE", options.isReplace());
     addFlag(words, "RESET", options.isReset());
     return words;
+  }
+
+  /** Whether a job has a cost other than the default, which needs feature version 3. */
+  static boolean hasCost(PutOptions options) {
+    Integer cost = options.cost();
+    List<Integer> costs = options.costs();
+    return costs == null ? cost != null && cost != 1 : costs.stream().anyMatch(each -> each != 1);
+  }
+
+  private static void addEach(List<String> words, String option, @Nullable List<?> values) {
+    if (values != null) {
+      add(words, option, values.size());
+      values.forEach(value -> words.add(value.toString()));
+    }
   }
 
   private static void add(List<String> words, String option, @Nullable Object value) {

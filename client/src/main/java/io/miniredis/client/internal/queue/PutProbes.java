@@ -50,7 +50,12 @@ public final class PutProbes {
    * @param sizeClass the size of the payloads rounded down to a power of two; 0 if they are small
    */
   private record Kind(
-      String queue, boolean isBatch, boolean isFollowUp, boolean hasPriority, int sizeClass) {}
+      String queue,
+      boolean isBatch,
+      boolean isFollowUp,
+      boolean hasPriority,
+      boolean hasCost,
+      int sizeClass) {}
 
   PutProbes(Connections connections, Declarations declarations) {
     this.connections = connections;
@@ -58,14 +63,21 @@ public final class PutProbes {
   }
 
   Check ofPut(
-      String queue, boolean isBatch, boolean isFollowUp, boolean hasPriority, long payloadBytes) {
+      String queue, boolean isBatch, boolean isFollowUp, PutOptions options, long payloadBytes) {
     int bytes = payloadBytes < LARGE_BYTES ? 0 : Math.toIntExact(payloadBytes);
-    Kind kind = new Kind(queue, isBatch, isFollowUp, hasPriority, Integer.highestOneBit(bytes));
+    Kind kind =
+        new Kind(
+            queue,
+            isBatch,
+            isFollowUp,
+            options.priority() != null,
+            PutCommand.hasCost(options),
+            Integer.highestOneBit(bytes));
     return new Check(this, kind, bytes, true);
   }
 
   Check ofWrites(String queue) {
-    return new Check(this, new Kind(queue, false, true, false, 0), 0, false);
+    return new Check(this, new Kind(queue, false, true, false, false, 0), 0, false);
   }
 
   /**
@@ -166,8 +178,8 @@ public final class PutProbes {
   private static Request<Boolean> request(Kind kind, int bytes) {
     int parts = kind.isBatch ? 1 + bytes / LARGE_BYTES : 1; // one might exceed proto-max-bulk-len
     List<byte[]> payloads = Collections.nCopies(parts, new byte[bytes / parts]);
-    PutOptions options =
-        kind.hasPriority ? PutOptions.defaults().withPriority(1) : PutOptions.defaults();
+    PutOptions costed = PutOptions.defaults().withCost(kind.hasCost ? 2 : 1);
+    PutOptions options = kind.hasPriority ? costed.withPriority(1) : costed;
     List<String> words =
         PutCommand.encodeOptions(options, kind.isBatch, null, kind.isFollowUp, false, null);
     byte[] key = Utf8.bytes(kind.queue);

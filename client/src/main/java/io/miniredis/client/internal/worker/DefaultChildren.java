@@ -70,6 +70,28 @@ public final class DefaultChildren<R> implements Children<R> {
   }
 
   @Override
+  public Children<R> withCost(int cost) {
+    return with(options -> options.withCost(cost));
+  }
+
+  @Override
+  public Children<R> withCosts(List<Integer> costs) {
+    int count = sections.stream().mapToInt(section -> section.payloads().size()).sum();
+    if (costs.size() != count) {
+      throw new IllegalArgumentException(
+          count + " children need as many costs, had " + costs.size());
+    }
+    DefaultChildren<R> changed = new DefaultChildren<>();
+    int first = 0;
+    for (Section<?, ? extends R> section : sections) {
+      List<Integer> own = costs.subList(first, first + section.payloads().size());
+      changed.sections.add(section.with(options -> options.withCosts(own)));
+      first += own.size();
+    }
+    return changed;
+  }
+
+  @Override
   public Children<R> withHeader(String name, String value) {
     return with(options -> options.withHeader(name, value));
   }

@@ -375,14 +375,14 @@ final class DefaultSteps implements Steps {
               + name
               + ", which cannot be deferred or dropped: see Put.isGather()");
     }
-    PutOptions ungrouped = priorityAndHeaders(options);
+    PutOptions ungrouped = priorityCostsAndHeaders(options);
     String group = options.group();
     PutOptions valid = group == null ? ungrouped : ungrouped.withGroup(group);
     if (!withoutSendOptions(options).equals(withoutSendOptions(valid))) {
       throw recordMisuse(
           "the children of step "
               + name
-              + " can only have a group, a priority and headers, also from an interceptor, had "
+              + " can only have a group, a priority, costs and headers, also from an interceptor, had "
               + options);
     }
     // Unlike a group that is given, an inherited one never makes the children run one by one.
@@ -391,10 +391,14 @@ final class DefaultSteps implements Steps {
     return inherits ? ungrouped : valid;
   }
 
-  private static PutOptions priorityAndHeaders(PutOptions options) {
+  private static PutOptions priorityCostsAndHeaders(PutOptions options) {
     Long priority = options.priority();
     PutOptions kept =
         priority == null ? PutOptions.defaults() : PutOptions.defaults().withPriority(priority);
+    Integer cost = options.cost();
+    List<Integer> costs = options.costs();
+    kept = cost == null ? kept : kept.withCost(cost);
+    kept = costs == null ? kept : kept.withCosts(costs);
     for (Map.Entry<String, String> header : options.headers().entrySet()) {
       kept = kept.withHeader(header.getKey(), header.getValue());
     }
