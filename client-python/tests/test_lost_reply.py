@@ -23,6 +23,10 @@ async def joining(queue):
     await queue.join()
 
 
+async def group_names(queue):
+    return sorted([group["name"] async for group in queue.groups()])
+
+
 async def flow(queue):
     flows, effects = Queue("flows", url=queue._url), []
 
@@ -41,7 +45,7 @@ async def flow(queue):
 OPERATIONS = {
     "put": lambda q: q.put(1, id="free"),
     "put_nowait": lambda q: q.put_nowait(1),
-    "put_all": lambda q: q.put_all([1, 2]),
+    "put_all": lambda q: q.put_all([1, 2], ids=["a", "b"], costs=[3, 4]),
     "send": lambda q: q.send("first", "value", 1),
     "cancel": lambda q: q.cancel("first"),
     "qsize": Queue.qsize,
@@ -60,6 +64,13 @@ OPERATIONS = {
     "steps": lambda q: q.steps("first"),
     "retry": lambda q: q.retry("dead"),
     "retry_all": Queue.retry_all,
+    "wake_all": Queue.wake_all,
+    "wake_group": lambda q: q.wake_group("acme"),
+    "erase_group": lambda q: q.erase_group("acme"),
+    "group": lambda q: q.group("weighted"),
+    "groups": group_names,
+    "alter_group": lambda q: q.alter_group("new", weight=3),
+    "reset_group": lambda q: q.reset_group("weighted"),
     "pause": Queue.pause,
     "resume": Queue.resume,
     "repeat": lambda q: q.repeat("new", 1, every=60),
@@ -68,9 +79,10 @@ OPERATIONS = {
     "delete": Queue.delete,
     "flow": flow,
 }
-SETUP = """FLUSHALL; Q.PUT jobs 1 ID done; Q.PUT jobs 1 ID dead; Q.GET jobs COUNT 2;
+SETUP = """FLUSHALL; Q.PUT jobs 1 ID done; Q.PUT jobs 1 ID dead;
+    Q.PUT jobs 1 ID failed GROUP acme; Q.GET jobs COUNT 3; Q.FAIL jobs failed DELAY 3600000;
     Q.DONE jobs done RESULT 7; Q.FAIL jobs dead DEAD; Q.PUT jobs 1 ID first; Q.PUT jobs 1;
-    Q.REPEAT jobs hourly EVERY 3600000 1"""
+    Q.REPEAT jobs hourly EVERY 3600000 1; Q.ALTERGROUP jobs weighted WEIGHT 2"""
 PUBLIC = [
     (kind, name)
     for kind in (Queue, Producer)
@@ -93,7 +105,7 @@ async def test_the_result_is_true_or_unknown(server, mini_redis, kind, name):
 
     def state():
         info = server.map("Q.INFO jobs") if server.send("EXISTS jobs") else {}
-        names = "unfinished dead total-put total-done total-failed paused shutdown"
+        names = "unfinished delayed dead groups total-put total-done total-failed paused shutdown"
         return [info.get(each) for each in names.split()], len(server.send("Q.REPEATS jobs"))
 
     async def run():
@@ -122,7 +134,7 @@ async def test_the_result_is_true_or_unknown(server, mini_redis, kind, name):
                 wanted = final
             except QueueConnectionError as unknown:
                 assert "may have run" in str(unknown)
-                assert command in ("Q.CANCEL", "Q.RETRY", "Q.UNREPEAT", "DEL")
+                assert command in ("Q.CANCEL", "Q.PURGE", "Q.RETRY", "Q.UNREPEAT", "DEL")
             cuts += cut.hits
         assert state() == (final if after else wanted), (command, after)
     assert cuts >= 2

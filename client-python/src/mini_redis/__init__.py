@@ -4,6 +4,7 @@ from ._codecs import BYTES, JSON, TEXT, Codec
 from ._errors import (
     ChildFailed,
     DoNotRetry,
+    IdTaken,
     NotLeased,
     QueueConnectionError,
     QueueEmpty,
@@ -16,7 +17,7 @@ from ._errors import (
 )
 from ._job import Job
 from ._producer import Producer
-from ._protocol import PutOptions, QueueOptions, SendResult
+from ._protocol import GroupOptions, PutOptions, QueueOptions, SendResult
 from ._queue import Queue
 from ._steps import ChildOutcome, Steps
 from ._worker import Worker
@@ -29,6 +30,8 @@ __all__ = [
     "ChildOutcome",
     "Codec",
     "DoNotRetry",
+    "GroupOptions",
+    "IdTaken",
     "Job",
     "NotLeased",
     "Producer",

@@ -37,9 +37,14 @@ class QueueError(Exception):
 class QueueConnectionError(QueueError, ConnectionError):
     """The outcome is unknown: a reply is lost, no server has answered, or the queue is closed.
 
-    After a lost reply, `retry`, `retry_all`, `wake_group`, `erase_group` and `delete` raise it, and
-    so do `cancel`, `unrepeat`, `send` and `get_nowait` unless their repetition succeeds.
+    After a lost reply, `retry`, `retry_all`, `wake_all`, `wake_group`, `erase_group` and `delete`
+    raise it, and so do `cancel`, `unrepeat`, `send` and `get_nowait` unless their repetition
+    succeeds.
     """
+
+
+class IdTaken(QueueError):
+    """No job of a batch was put, because a job has one of its `ids`, or had it within `dedup`."""
 
 
 class NotLeased(QueueError):

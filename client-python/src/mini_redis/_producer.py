@@ -18,17 +18,20 @@ from ._protocol import (
     PATIENCE,
     POLL,
     REPLY_TIMEOUT,
+    BatchOptions,
     Command,
+    GroupOptions,
     JobOptions,
     PutOptions,
     Retries,
     SendResult,
+    alter_group_command,
+    batch_ids,
     job_id,
     millis,
     put_all_command,
     put_command,
     send_result,
-    text,
     with_wait,
 )
 from ._room import Put
@@ -80,12 +83,12 @@ class Producer(Generic[T]):
         return self.put(item, timeout=0, **options)
 
     def put_all(
-        self, items: Iterable[T], *, timeout: float | None = None, **options: Unpack[JobOptions]
+        self, items: Iterable[T], *, timeout: float | None = None, **options: Unpack[BatchOptions]
     ) -> list[str]:
-        """Like `put`, for all of these jobs or none."""
+        """Like `put`, for all of these jobs or none. Raises IdTaken if one of `ids` is taken."""
         payloads = [self.codec.encode(item) for item in items]
         put = Put(put_all_command(self.name, payloads, options), options.get("group"))
-        return [text(id) for id in self._put(put, timeout)] if payloads else []
+        return batch_ids(self.name, self._put(put, timeout)) if payloads else []
 
     def send(
         self,
@@ -106,6 +109,16 @@ class Producer(Generic[T]):
     def cancel(self, id: str, *, timeout: float | None = None) -> bool:
         """See Queue.cancel."""
         return bool(self._call(("Q.CANCEL", self.name, id), _deadline(timeout)))
+
+    def alter_group(
+        self, group: str, *, timeout: float | None = None, **options: Unpack[GroupOptions]
+    ) -> None:
+        """See Queue.alter_group. The queue must exist."""
+        self._call(alter_group_command(self.name, group, options), _deadline(timeout))
+
+    def reset_group(self, group: str, *, timeout: float | None = None) -> None:
+        """See Queue.reset_group."""
+        self._call(("Q.ALTERGROUP", self.name, group, "RESET"), _deadline(timeout))
 
     def close(self) -> None:
         with contextlib.suppress(IndexError):

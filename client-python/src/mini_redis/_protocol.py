@@ -6,14 +6,22 @@ import math
 import os
 import random
 import time
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from contextvars import ContextVar
 from datetime import timedelta
 from typing import Any, Literal, TypedDict
 
 from redis import exceptions
 
-from ._errors import NotLeased, QueueConnectionError, QueueError, QueueFull, QueueShutDown, escape
+from ._errors import (
+    IdTaken,
+    NotLeased,
+    QueueConnectionError,
+    QueueError,
+    QueueFull,
+    QueueShutDown,
+    escape,
+)
 from ._tracebacks import escape_traceback, reachable
 
 LOG = logging.getLogger("mini_redis")
@@ -32,22 +40,38 @@ HANDLED = ContextVar[Any]("mini_redis_handled", default=None)
 
 Command = tuple[Any, ...]
 
+_FOR_EACH_JOB = ("ids", "costs")
 
-class GatherOptions(TypedDict, total=False):
-    """The options of the children of Q.GATHER."""
+
+class _SharedOptions(TypedDict, total=False):
+    """The options that puts and gathers have."""
 
     priority: int
     group: str
+    cost: int
     headers: Mapping[str, str]
 
 
-class JobOptions(GatherOptions, total=False):
-    """The options of Q.MPUT, with times in seconds."""
+class GatherOptions(_SharedOptions, total=False):
+    """The options of the children of Q.GATHER. `costs` has one for each child."""
+
+    costs: Sequence[int]
+
+
+class JobOptions(_SharedOptions, total=False):
+    """The options that Q.PUT and Q.MPUT have, with times in seconds."""
 
     delay: float
     ttl: float
     max_deliveries: int
     time_limit: float
+
+
+class BatchOptions(JobOptions, total=False):
+    """The options of Q.MPUT. `ids` and `costs` have one element for each job."""
+
+    ids: Sequence[str]
+    costs: Sequence[int]
 
 
 class PutOptions(JobOptions, total=False):
@@ -87,15 +111,27 @@ class QueueOptions(TypedDict, total=False):
     time_limit: float
     max_leased: int
     group_leased: int
+    group_active: int
     group_dead: Literal["skip", "hold"]
     group_size: int
     rate: int
+    cost_rate: int
     rate_window: float
     group_rate: int
     group_window: float
     dead_age: float
     max_dead: int
     idle: float
+
+
+class GroupOptions(TypedDict, total=False):
+    """The options of Q.ALTERGROUP. A limit replaces that of the queue, and 0 means none."""
+
+    group_leased: int
+    group_active: int
+    group_size: int
+    group_rate: int
+    weight: int
 
 
 class SendResult(enum.Enum):
@@ -139,6 +175,10 @@ def option_words(options: Mapping[str, Any], known: type) -> Command:
         keyword = name.removeprefix("backoff_").replace("_", "").upper()
         if name == "headers":
             words += [word for header in value.items() for word in ("HEADER", *header)]
+        elif name in _FOR_EACH_JOB:
+            words += [keyword, len(value), *value]
+        elif name == "cost":  # a server before feature version 3 refuses even the default
+            words += [] if value == 1 else [keyword, value]
         elif name == "delay":  # one that has passed means now
             words += [keyword, max(0, millis(value))]
         elif kind is bool:
@@ -146,6 +186,18 @@ def option_words(options: Mapping[str, Any], known: type) -> Command:
         else:
             words += [keyword, millis(value) if kind is float and keyword != "FACTOR" else value]
     return tuple(words)
+
+
+def check_one_for_each(options: Mapping[str, Any], jobs: int) -> None:
+    for name in _FOR_EACH_JOB:
+        if (values := options.get(name)) is None:
+            continue
+        if isinstance(values, str | bytes) or not isinstance(values, Sequence):
+            raise TypeError(f"{name} must be a list or a tuple, not a {type(values).__name__}")
+        if len(values) != jobs:
+            raise ValueError(f"{jobs} jobs need as many {name}, had {len(values)}")
+    if options.get("cost") is not None and options.get("costs") is not None:
+        raise TypeError("pass either cost or costs")
 
 
 def optional(keyword: str, value: Any) -> Command:
@@ -156,9 +208,22 @@ def put_command(queue: str, payload: bytes, options: Mapping[str, Any]) -> Comma
     return ("Q.PUT", queue, payload, *option_words(options, PutOptions), *_put_words())
 
 
-def put_all_command(queue: str, payloads: list[bytes], options: JobOptions) -> Command:
-    words = (*option_words(options, JobOptions), *_put_words())
+def put_all_command(queue: str, payloads: list[bytes], options: BatchOptions) -> Command:
+    check_one_for_each(options, len(payloads))
+    words = (*option_words(options, BatchOptions), *_put_words())
     return ("Q.MPUT", queue, *words, "VALUES", len(payloads), *payloads)
+
+
+def batch_ids(queue: str, reply: list[bytes] | int) -> list[str]:
+    if isinstance(reply, int):
+        raise IdTaken(f"IDTAKEN an ID is taken in queue {escape(queue)}, so no job was put")
+    return [text(id) for id in reply]
+
+
+def alter_group_command(queue: str, group: str, options: GroupOptions) -> Command:
+    if not (words := option_words(options, GroupOptions)):
+        raise TypeError("alter_group needs an option: to remove those of a group, use reset_group")
+    return ("Q.ALTERGROUP", queue, group, *words)
 
 
 def _put_words() -> Command:

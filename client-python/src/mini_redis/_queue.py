@@ -9,7 +9,15 @@ import math
 import sys
 import time
 from collections import deque
-from collections.abc import Awaitable, Callable, Coroutine, Generator, Iterable, Iterator
+from collections.abc import (
+    AsyncIterator,
+    Awaitable,
+    Callable,
+    Coroutine,
+    Generator,
+    Iterable,
+    Iterator,
+)
 from typing import Any, Generic, Self, TypeVar, Unpack, overload
 
 import redis.asyncio
@@ -25,12 +33,16 @@ from ._protocol import (
     DEFAULT_URL,
     LOG,
     PATIENCE,
+    BatchOptions,
     Command,
+    GroupOptions,
     JobOptions,
     PutOptions,
     QueueOptions,
     RepeatOptions,
     SendResult,
+    alter_group_command,
+    batch_ids,
     description,
     fields,
     job_id,
@@ -40,13 +52,13 @@ from ._protocol import (
     put_all_command,
     put_command,
     send_result,
-    text,
 )
 from ._room import Put, Room
 from ._url import connection_pool
 
 T = TypeVar("T")
 
+_GROUPS_PER_READ = 1000
 _CLOSE_TIMEOUT = 10.0
 #: How long a closing queue waits for interrupted handlers, and for its threads.
 _EXIT_TIMEOUT = 5.0
@@ -137,15 +149,16 @@ class Queue(Generic[T]):
         command = put_command(self.name, self.codec.encode(item), options)
         return job_id(await self._put(command, options.get("group")))
 
-    async def put_all(self, items: Iterable[T], **options: Unpack[JobOptions]) -> list[str]:
+    async def put_all(self, items: Iterable[T], **options: Unpack[BatchOptions]) -> list[str]:
         """Adds all of these jobs or none, once there is room, and returns their IDs.
 
-        Raises QueueFull if they are more than the maximum size of the queue or the group.
+        Raises QueueFull if they are more than the maximum size of the queue or the group, and
+        IdTaken if one of their `ids` is taken.
         """
         payloads = [self.codec.encode(item) for item in items]
         command = put_all_command(self.name, payloads, options)
-        ids = await self._put(command, options.get("group")) if payloads else []
-        return [text(id) for id in ids]
+        reply = await self._put(command, options.get("group")) if payloads else []
+        return batch_ids(self.name, reply)
 
     async def _put(self, command: Command, group: str | None) -> Any:
         link = self._connect()
@@ -308,6 +321,45 @@ class Queue(Generic[T]):
         command = ("Q.RETRY", self.name, "ALL", *only, *optional("FROM", from_step))
         return int(await self._call(*command))
 
+    async def wake_all(self) -> int:
+        """Ends the backoff of all failed jobs, and returns their number.
+
+        A job that was put with a delay keeps it.
+        """
+        return int(await self._call("Q.RETRY", self.name, "ALL", "WAKE"))
+
+    async def group(self, group: str) -> dict[str, Any]:
+        """The counts and own options of a job group, and why it waits; empty without the queue."""
+        with _ignoring("NOQUEUE"):
+            return description(await self._call("Q.INFO", self.name, "GROUP", group))
+        return {}
+
+    async def groups(self, *, altered: bool = False) -> AsyncIterator[dict[str, Any]]:
+        """As `group`, for each one that has jobs, a pause or options; rarely, one comes twice.
+
+        With `altered`, only those with options of their own.
+        """
+        cursor, words = b"0", ("COUNT", _GROUPS_PER_READ, *(["ALTERED"] if altered else []))
+        with _ignoring("NOQUEUE"):
+            while True:
+                cursor, page = await self._call("Q.GROUPS", self.name, cursor, *words)
+                for group in page:
+                    yield description(group)
+                if cursor == b"0":
+                    return
+
+    async def alter_group(self, group: str, **options: Unpack[GroupOptions]) -> None:
+        """Gives a job group its own limits or a weight. Other options keep their values.
+
+        They stay while the group has no jobs. Raises QueueError with the code NOQUEUE unless the
+        queue exists, or this object has options to create it with.
+        """
+        await self._call(*alter_group_command(self.name, group, options))
+
+    async def reset_group(self, group: str) -> None:
+        """Removes all options of a job group, which then has those of the queue."""
+        await self._call("Q.ALTERGROUP", self.name, group, "RESET")
+
     async def wake_group(self, group: str) -> int:
         """Ends the backoff of a group's failed jobs, and returns their number."""
         return int(await self._call("Q.RETRY", self.name, "ALL", "GROUP", group, "WAKE"))
@@ -315,7 +367,7 @@ class Queue(Generic[T]):
     async def erase_group(self, group: str) -> int:
         """Removes a group's jobs, also running ones, and returns their number.
 
-        Its history, results and IDs go too, but not its letters in a dead-letter queue.
+        Its history, results, IDs and options go too, but not its letters in a dead-letter queue.
         """
         return int(await self._call("Q.PURGE", self.name, "GROUP", group, "ERASE"))
 

@@ -8,6 +8,7 @@ import weakref
 from collections.abc import Awaitable, Callable, Iterable, Iterator, Mapping
 from contextvars import ContextVar
 from dataclasses import dataclass
+from itertools import islice
 from typing import Any, Literal, NoReturn, Protocol, TypeVar, Unpack, cast, overload
 
 from ._codecs import JSON, Codec, decode_value, describe_failure
@@ -27,7 +28,16 @@ from ._errors import (
 )
 from ._failures import final_failure
 from ._lease import Lease
-from ._protocol import LOG, Command, GatherOptions, fields, millis, option_words, text
+from ._protocol import (
+    LOG,
+    Command,
+    GatherOptions,
+    check_one_for_each,
+    fields,
+    millis,
+    option_words,
+    text,
+)
 from ._replay import Order
 from ._threads import is_async, user_code
 
@@ -249,7 +259,7 @@ class Steps:
         must pass the same ones, in any encoding. Raises ChildFailed if a child is dead, cancelled
         or lost. `timeout` seconds after the children are put, unfinished ones are cancelled, and
         that is also a StepTimeout. A wait for room times out only if the backlog ahead finishes no
-        job for that long.
+        job for that long. `costs` has one for each child, in the order of the results.
         """
         children = await self.gather_settled(name, queue, payloads, timeout=timeout, **options)
         share = f"of {len(children)} children of step {name}"
@@ -275,12 +285,12 @@ class Steps:
     ) -> list[ChildOutcome]:
         """Like `gather`, but returns how each child has ended."""
         if isinstance(queue, Mapping) and payloads is None:
-            given = list(queue.items())
+            given = [(to, list(items)) for to, items in queue.items()]
         elif not isinstance(queue, Mapping) and payloads is not None:
-            given = [(queue, payloads)]
+            given = [(queue, list(payloads))]
         else:
             raise TypeError("a gather takes a queue and its payloads, or a dict of both")
-        words = option_words(options, GatherOptions)
+        section_words = _section_words(options, [len(items) for _, items in given])
         step = await self._begin(name, "gather")
         puts = step is None or step["retries"]
 
@@ -291,17 +301,21 @@ class Steps:
         sections = [(to, [word(to.codec, item) for item in items]) for to, items in given]
         targets = [target for target, values in sections for _ in values]
 
-        def command(*words: Any) -> Command:
+        def command(with_options: bool = False) -> Command:
             into = [
                 word
-                for target, values in sections
-                for word in ("INTO", target.name, *words, form, len(values), *values)
+                for (target, values), words in zip(sections, section_words, strict=True)
+                for word in (
+                    ("INTO", target.name, *(words if with_options else ()))
+                    + (form, len(values), *values)
+                )
             ]
             nothing = ("INTO", self._lease.queue, "VALUES", 0)
             return (*self._lease.command("Q.GATHER", name), *(into or nothing))
 
         if targets and puts:
-            await self._suspend((*command(*words), *_timeout_words(timeout)), set(targets))
+            put = (*command(with_options=True), *_timeout_words(timeout))
+            await self._suspend(put, set(targets))
         try:
             state = await self._call(name, command())  # the server looks for a mix-up
         except DoNotRetry as error:
@@ -426,6 +440,16 @@ class Steps:
         except Exception as error:
             reason = describe_failure(codec, error)
         raise self._lease.condemn(f"cannot encode a value of step {name}: {reason}")
+
+
+def _section_words(options: GatherOptions, sizes: list[int]) -> list[Command]:
+    """The options for each queue of a gather, with the costs of its own children."""
+    check_one_for_each(options, sum(sizes))
+    costs = iter(options.get("costs") or ())
+    return [
+        option_words({**options, "costs": list(islice(costs, size)) or None}, GatherOptions)
+        for size in sizes
+    ]
 
 
 def _digest(codec: Codec[Any], payload: Any) -> bytes:
