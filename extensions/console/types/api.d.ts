@@ -38,7 +38,7 @@ interface Streams {
   };
   'delete-keys': { parameters: { names: Bytes[] }; event: PageReport };
   jobs: { parameters: JobFilter & JobPage; event: FoundJobs };
-  groups: { parameters: TextMatch & { key: Bytes }; event: FoundGroups };
+  groups: { parameters: TextMatch & { key: Bytes; altered: boolean }; event: FoundGroups };
   download: {
     parameters: { command: Command };
     event: Walk & { rest?: Bytes; next?: (Bytes | null)[] };

@@ -109,7 +109,7 @@ interface QueueInfo
     Partial<Record<`finished-${Exclude<JobOutcome, 'done'>}`, number>> {
   'dead-letters'?: number;
   letters?: number;
-  'waits-for'?: 'pause' | 'rate' | 'lease' | 'isolation' | 'group' | 'memory';
+  'waits-for'?: 'pause' | 'rate' | 'cost' | 'lease' | 'isolation' | 'group' | 'memory';
   'on-disk'?: number;
   'disk-bytes'?: number;
   'gathers-waiting'?: number;
@@ -118,7 +118,9 @@ interface QueueInfo
   groups: number;
   'groups-paused': number;
   'groups-held': number;
+  'groups-altered'?: number;
   groupleased: number;
+  groupactive?: number;
   groupdead: 'skip' | 'hold';
   groupsize?: number;
   grouprate: number;
@@ -134,6 +136,7 @@ interface QueueInfo
   lease: number;
   maxdeliveries: number;
   rate: number;
+  costrate?: number;
   ratewindow: number;
   deadletter?: Bytes | null;
   'next-age': number;
@@ -142,19 +145,28 @@ interface QueueInfo
 }
 
 interface GroupWait {
-  'waits-for'?: 'pause' | 'dead' | 'lease' | 'retry' | 'suspension' | 'rate';
+  'waits-for'?: 'pause' | 'dead' | 'lease' | 'retry' | 'suspension' | 'rate' | 'active' | 'memory';
   'blocked-by'?: Stored;
   'resumes-in'?: number;
 }
 
-interface JobGroupInfo extends GroupWait, Record<Exclude<JobState, 'finished'>, number> {
+type GroupLimit = 'groupleased' | 'groupactive' | 'groupsize' | 'grouprate';
+
+/** The options that a group has of its own. */
+type GroupSettings = Partial<Record<GroupLimit | 'weight', number>>;
+
+interface JobGroupInfo
+  extends GroupWait, GroupSettings, Record<Exclude<JobState, 'finished'>, number> {
   name: Stored;
+  retrying?: number;
+  active?: number;
+  full?: number;
   paused: number;
   'next-age': number;
 }
 
 interface QueueJob extends Omit<GroupWait, 'waits-for'> {
-  'waits-for'?: GroupWait['waits-for'] | 'sleep' | 'children' | 'value' | 'memory' | 'maxsize';
+  'waits-for'?: GroupWait['waits-for'] | 'sleep' | 'children' | 'value' | 'cost' | 'maxsize';
   'waits-in'?: Stored;
   'full-queue'?: Stored;
   'no-worker'?: Stored;
@@ -171,6 +183,7 @@ interface QueueJob extends Omit<GroupWait, 'waits-for'> {
   error: Stored | null;
   finished?: number;
   group?: Stored;
+  cost?: number;
   maxdeliveries?: number;
   timelimit?: number;
   consumer?: Stored;

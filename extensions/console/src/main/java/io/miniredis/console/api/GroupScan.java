@@ -10,9 +10,9 @@ import java.util.NavigableSet;
 import java.util.TreeSet;
 
 /**
- * Scans the job groups of the queue {@code key} whose names match {@code pattern}. It keeps those
- * that an operator looks for: the ones that a dead job, a pause or a retry holds up, and then the
- * largest.
+ * Scans the job groups of the queue {@code key} whose names match {@code pattern}; with {@code
+ * altered}, only those with settings of their own. It keeps those that an operator looks for: the
+ * ones that a dead job, a pause or a retry holds up, and then the largest.
  */
 final class GroupScan implements CursorWalk.Visitor {
   private static final String GROUPS_PER_STEP = "250";
@@ -49,6 +49,9 @@ final class GroupScan implements CursorWalk.Visitor {
             List.of("Q.GROUPS", parameters.text("key"), cursor, "COUNT", GROUPS_PER_STEP));
     if (!parameters.text("pattern").isEmpty()) {
       command.addAll(List.of("MATCH", parameters.text("pattern")));
+    }
+    if (parameters.isTrue("altered")) {
+      command.add("ALTERED");
     }
     return command;
   }

@@ -39,6 +39,7 @@ function AddJob({ name, group, hasPriorities, onDone, onClose }) {
       GROUP: group ?? toBytes(fields.group),
       DELAY: Number(fields.seconds) * 1000,
       PRIORITY: fields.priority,
+      COST: fields.cost,
       MAXDELIVERIES: fields.deliveries,
       TIMELIMIT: Number(fields.limit) * 1000,
       TOKEN: sent.current.token,
@@ -66,6 +67,7 @@ function AddJob({ name, group, hasPriorities, onDone, onClose }) {
       group === undefined && h(Field, { label: 'Job group', name: 'group', placeholder: 'none' }),
       h(Field, { label: 'Maximum deliveries', name: 'deliveries', ...OWN_LIMIT }),
       h(Field, { label: 'Time limit in seconds', name: 'limit', ...OWN_LIMIT }),
+      h(Field, { label: 'Cost', name: 'cost', type: 'number', min: 1, placeholder: '1' }),
       hasPriorities &&
         h(Field, { label: 'Priority; lowest first', name: 'priority', type: 'number' }),
     ),

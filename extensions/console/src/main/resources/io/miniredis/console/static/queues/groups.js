@@ -10,6 +10,7 @@ import { Card, Empty, Field, Loaded, mono } from '../ui/parts.js';
 import { column, minor, numberColumn, Table } from '../ui/table.js';
 import { TextSearchBox, trimmedSearch } from '../ui/text-search.js';
 import { oldest, pauseAfter, statesOf } from './figures.js';
+import { SettingsButtons, settingsLine } from './group-settings.js';
 import { fullGroup, groupLink, groupReason, queueLink, reasonBadge } from './waiting.js';
 
 const { button, div, p, span } = tags;
@@ -30,6 +31,7 @@ const columns = (queue, info) => [
             mono(group['blocked-by'], 40),
           ]),
         ],
+      settingsLine(info, group),
     ],
     'wide',
   ),
@@ -47,10 +49,11 @@ const columns = (queue, info) => [
   minor(numberColumn('Oldest', oldest)),
 ];
 
-/** @param {{ name: Bytes, info: QueueInfo, params: Params }} props */
-export function Groups({ name, info, params }) {
+/** @param {{ name: Bytes, info: QueueInfo, params: Params, onChange: () => void }} props */
+export function Groups({ name, info, params, onChange }) {
   const { q, glob } = trimmedSearch(params);
-  const filter = { key: name, ...toMatch({ q, glob }) };
+  const altered = Boolean(params.altered);
+  const filter = { key: name, altered, ...toMatch({ q, glob }) };
   const may = usePermissions({ alter: ['Q.ALTER', name, 'GROUPSIZE', 0] });
   const [dialog, open] = useDialog();
   const list = useLoad(
@@ -64,8 +67,8 @@ export function Groups({ name, info, params }) {
     total === 0
       ? h(
           Empty,
-          { title: q ? 'No job group matches' : 'No job groups' },
-          'A group is listed while it has jobs or a pause. ',
+          { title: q || altered ? 'No job group matches' : 'No job groups' },
+          'A group is listed while it has jobs, a pause or settings of its own. ',
           q && !glob && ['You can still open ', groupLink(name, q), '.'],
         )
       : [
@@ -93,6 +96,11 @@ export function Groups({ name, info, params }) {
         search: { q, glob },
         onSearch: go,
       }),
+      button(
+        { 'aria-pressed': altered, onClick: () => go({ altered: altered ? null : 1 }) },
+        'Own settings',
+      ),
+      h(SettingsButtons, { name, info, onDone: onChange }),
       may.alter && button({ onClick: () => open(GroupSize, { name, info }) }, 'Size limit…'),
     ),
     h(Loaded, { from: list }, content),
@@ -119,6 +127,6 @@ const GroupSize = ({ name, info, onClose }) =>
     }),
     p(
       { class: 'muted' },
-      'This sets GROUPSIZE. Producers wait while a group has this many ready jobs and pending retries. No job is deleted.',
+      'This sets GROUPSIZE for the groups that have no limit of their own. Producers wait while a group has this many ready jobs and pending retries. No job is deleted.',
     ),
   );

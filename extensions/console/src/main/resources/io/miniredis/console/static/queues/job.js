@@ -4,7 +4,7 @@ import { run } from '../core/api.js';
 import { isCut, show, startOf, toText } from '../core/bytes.js';
 import { h, tags } from '../core/dom.js';
 import { runWhole, saveFile } from '../core/download.js';
-import { dateTime, duration, moment } from '../core/format.js';
+import { count, dateTime, duration, moment } from '../core/format.js';
 import { useAction, useLoad, usePermissions } from '../core/hooks.js';
 import { currentDatabase, go } from '../core/router.js';
 import { BytesField, readBytes } from '../keys/edit.js';
@@ -20,10 +20,9 @@ import { RetryFromStep, SendValue } from './step-dialogs.js';
 import { linkToJob, Steps } from './steps.js';
 import {
   groupLink,
-  groupReason,
+  HeldBack,
   linkToQueue,
   queueLink,
-  queueReason,
   reasonNotice,
   suspensionReason,
 } from './waiting.js';
@@ -105,7 +104,7 @@ const ATTEMPT_COLUMNS = [
 ];
 
 /**
- * How a job has ended, or why it waits, unless its state says it all.
+ * How a job has ended, or why it waits, unless it is an ordinary ready one or its state says it all.
  *
  * @type {(name: Bytes, info: QueueSample, job: QueueJob) => Reason | null}
  */
@@ -124,9 +123,7 @@ function explain(name, info, job) {
     return reason('bad', 'It died in ', mono(job.origin), '. A retry sends it back.');
   if (job.state === 'delayed' && job.error)
     return reason('warn', 'It has failed, and waits for its next attempt.');
-  if (job.state === 'suspended') return suspensionReason(job);
-  if (job.state !== 'ready') return null;
-  return groupReason(name, info, job) ?? queueReason(name, info);
+  return job.state === 'suspended' ? suspensionReason(job) : null;
 }
 
 /** @param {QueueJob} job */
@@ -145,6 +142,7 @@ const facts = (name, job) => ({
   Deliveries: job.maxdeliveries ? `${job.deliveries} of ${job.maxdeliveries}` : job.deliveries,
   'Time limit': job.timelimit && duration(job.timelimit),
   Priority: job.priority || null,
+  Cost: job.cost && count(job.cost),
   Group: job.group && groupLink(name, job.group),
   Consumer: job.consumer && mono(job.consumer),
   Headers: job.headers?.map((text, i, all) =>
@@ -270,7 +268,8 @@ export function Job({ name, id, info, onChange }) {
           .map((action) => actionButton(action, data)),
       ),
       h(Problem, { error: act.error ?? save.error }),
-      reasonNotice(explain(name, info, data)),
+      reasonNotice(explain(name, info, data)) ??
+        (data.state === 'ready' && h(HeldBack, { queue: name, info, job: data })),
       h(Details, { name, job: data }),
     ];
   }

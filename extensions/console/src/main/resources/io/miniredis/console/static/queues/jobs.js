@@ -19,7 +19,7 @@ import { actionsFor, Job, useJobPermissions } from './job.js';
 import { OtherTabs } from './other-tabs.js';
 import {
   groupLink,
-  groupReason,
+  heldByGroupBadge,
   queueLink,
   reasonBadge,
   suspension,
@@ -61,7 +61,7 @@ function columns(name, info, state) {
   /** @param {QueueJob} job */
   const context = (job) => [
     job.group !== undefined &&
-      span('group ', groupLink(name, job.group), reasonBadge(groupReason(name, info, job))),
+      span('group ', groupLink(name, job.group), heldByGroupBadge(name, info, job)),
     job.origin !== undefined && span('died in ', mono(job.origin, 40)),
     job.state === 'leased' && job.consumer && span('consumer ', mono(job.consumer, 40)),
   ];

@@ -20,6 +20,7 @@ import {
   statesOf,
   withRates,
 } from './figures.js';
+import { limitOf, SettingsButtons, settingsLine } from './group-settings.js';
 import { Groups } from './groups.js';
 import { Job } from './job.js';
 import { Jobs } from './jobs.js';
@@ -74,7 +75,7 @@ export function Queue({ name, params }) {
       PageHead,
       { title: mono(name) },
       info &&
-        h(Steering, { name, counts: info, hidesPurge: group !== undefined, onDone: onChange }),
+        h(Steering, { name, counts: info, isAboveGroup: group !== undefined, onDone: onChange }),
       queue.data !== undefined &&
         !info?.shutdown &&
         h(AddJobButton, {
@@ -114,11 +115,11 @@ function Content({ name, params, info, ofGroup, consumers, repeats, samples, onC
     h(OnDisk, { info }),
     !isError(consumers) && h(Consumers, { consumers }),
     !isError(repeats) && h(Repeats, { name, repeats, onChange }),
-    h(Rules, { info }),
+    h(Rules, { name, info }),
   );
   const showsGroups = params.tab === 'groups';
   const main = showsGroups
-    ? h(Groups, { name, info, params })
+    ? h(Groups, { name, info, params, onChange })
     : h(Jobs, {
         key: `${state} ${params.group} ${params.origin}`,
         name,
@@ -156,10 +157,23 @@ function GroupHead({ name, info, group, onChange }) {
       div(
         { class: 'actions' },
         queueLink(name, {}, 'All jobs'),
+        h(SettingsButtons, {
+          name,
+          info,
+          group: { ...group, name: startOf(group.name) },
+          onDone: onChange,
+        }),
         h(Steering, { name, group: startOf(group.name), counts: group, onDone: onChange }),
       ),
     ),
-    p(reason?.text ?? 'Nothing holds up this job group.'),
+    settingsLine(info, group),
+    p(
+      reason?.text ?? 'Nothing holds up this job group.',
+      group.active !== undefined &&
+        group['waits-for'] !== 'active' &&
+        ` Active jobs: ${count(group.active)} of ${count(limitOf('groupactive', info, group))}.`,
+      Boolean(group.retrying) && ` Pending retries: ${count(group.retrying ?? 0)}.`,
+    ),
     reasonNotice(fullGroup(info, group)),
   );
 }
@@ -173,6 +187,7 @@ function StateTabs({ info, ofGroup, current }) {
     except: null,
     errors: null,
     origin: null,
+    altered: null,
     tab: null,
   };
   /** @param {JobState} state */
@@ -293,8 +308,8 @@ function Repeats({ name, repeats, onChange }) {
   );
 }
 
-/** @param {{ info: QueueInfo }} props */
-function Rules({ info }) {
+/** @param {{ name: Bytes, info: QueueInfo }} props */
+function Rules({ name, info }) {
   const facts = {
     'Oldest ready job': oldest(info),
     Order: info.order,
@@ -302,12 +317,17 @@ function Rules({ info }) {
     'Maximum deliveries': info.maxdeliveries || 'no limit',
     'Time limit': info.timelimit > 0 && duration(info.timelimit),
     'Rate limit': info.rate > 0 && rateLimit(info.rate, info.ratewindow),
+    'Cost limit': info.costrate ? rateLimit(info.costrate, info.ratewindow) : null,
     'Size limit': info.maxsize > 0 && count(info.maxsize),
     'Size limit per group': info.groupsize ? count(info.groupsize) : null,
     'Concurrency limit': info.maxleased > 0 && count(info.maxleased),
     'Concurrency per group':
       info.groups > 0 && (info.groupleased === 1 ? '1, in order' : info.groupleased || 'no limit'),
+    'Active limit per group': info.groupactive ? count(info.groupactive) : null,
     'Rate limit per group': info.grouprate > 0 && rateLimit(info.grouprate, info.groupwindow),
+    'Groups with own settings':
+      info['groups-altered'] &&
+      queueLink(name, { tab: 'groups', altered: 1 }, count(info['groups-altered'])),
     'A dead job': info.groupdead === 'hold' && 'holds its group',
     'Dead letters': info.deadletter && queueLink(info.deadletter, {}, mono(info.deadletter)),
     'Lost in a crash': info['crash-loses'],

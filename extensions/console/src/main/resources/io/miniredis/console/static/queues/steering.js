@@ -12,10 +12,10 @@ import { Purge, scope, Wake } from './whole-actions.js';
 const { button, p } = tags;
 
 /**
- * @param {Target & { counts: QueueInfo | JobGroupInfo, hidesPurge?: boolean }} props on the page of
- *   a group, the purge of the whole queue could be taken for that of the group
+ * @param {Target & { counts: QueueInfo | JobGroupInfo, isAboveGroup?: boolean }} props on the page
+ *   of a group, waking or purging the whole queue could be taken for an action on the group
  */
-export function Steering({ counts, hidesPurge, ...target }) {
+export function Steering({ counts, isAboveGroup, ...target }) {
   const { name, group, onDone } = target;
   const may = usePermissions({
     'Q.PAUSE': ['Q.PAUSE', name],
@@ -33,11 +33,11 @@ export function Steering({ counts, hidesPurge, ...target }) {
       !counts.paused &&
       button({ onClick: () => open(TimedPause, target) }, `Pause${noun} for…`),
     may['Q.RETRY'] &&
-      group !== undefined &&
+      !isAboveGroup &&
       counts.delayed > 0 &&
-      button({ onClick: () => open(Wake, { ...target, group }) }, 'Wake group'),
+      button({ onClick: () => open(Wake, target) }, `Wake${noun}`),
     may['Q.PURGE'] &&
-      !hidesPurge &&
+      !isAboveGroup &&
       button({ class: 'danger', onClick: () => open(Purge, target) }, `Purge${noun}`),
     may['Q.PURGE'] &&
       group !== undefined &&

@@ -7,6 +7,7 @@ import { useLoad } from '../core/hooks.js';
 import { hrefInDatabase } from '../core/router.js';
 import { Badge, mono } from '../ui/parts.js';
 import { errorLine, POLL_MILLIS, rateLimit } from './figures.js';
+import { limitOf } from './group-settings.js';
 
 /** @import { QueueSample } from './figures.js' */
 
@@ -31,6 +32,13 @@ const pause = (subject, left) => ({
   label: left === undefined ? 'paused' : `paused for ${duration(left)}`,
   text: `The ${subject} is paused ${left === undefined ? 'until someone resumes it' : `for another ${duration(left)}`}.`,
 });
+
+/** @type {Reason} */
+const MEMORY = {
+  tone: 'warn',
+  label: 'waits for memory',
+  text: 'Memory is short, so ready jobs are held back until older flows have finished.',
+};
 
 /** @param {number} children */
 export const childCount = (children) =>
@@ -100,7 +108,7 @@ export function suspensionReason(job) {
  *
  * @param {Bytes} queue
  * @param {QueueInfo} info
- * @param {GroupWait | QueueJob} wait
+ * @param {(GroupWait | QueueJob) & GroupSettings} wait
  * @returns {Reason | null}
  */
 export function groupReason(queue, info, wait) {
@@ -130,17 +138,61 @@ export function groupReason(queue, info, wait) {
       return {
         tone: '',
         label: 'at its concurrency limit',
-        text: [`The job group runs ${plural(info.groupleased, 'job')} at a time, now `, job],
+        text: [
+          `The job group runs ${plural(info.groupleased === 1 ? 1 : limitOf('groupleased', info, wait), 'job')} at a time, now `,
+          job,
+        ],
       };
     case 'rate':
       return {
         tone: '',
         label: 'rate limited',
-        text: `The job group has reached its rate limit of ${rateLimit(info.grouprate, info.groupwindow)}.`,
+        text: `The job group has reached its rate limit of ${rateLimit(limitOf('grouprate', info, wait), info.groupwindow)}.`,
+      };
+    case 'active':
+      return {
+        tone: '',
+        label: 'at its limit of active jobs',
+        text: `The job group has reached its limit of ${plural(limitOf('groupactive', info, wait), 'active job')} (GROUPACTIVE). The next one begins when one has ended.`,
+      };
+    case 'memory':
+      return {
+        ...MEMORY,
+        text: 'Memory is short, so the job group begins no further job until some of its flows have finished.',
       };
     default:
       return null;
   }
+}
+
+/**
+ * The badge of a ready job that its group holds back. A job also shows the reason of its queue,
+ * which the status line names already.
+ *
+ * @type {(queue: Bytes, info: QueueInfo, job: QueueJob) => Child}
+ */
+export const heldByGroupBadge = (queue, info, job) =>
+  job.state === 'ready' &&
+  job['waits-for'] !== info['waits-for'] &&
+  reasonBadge(groupReason(queue, info, job));
+
+/**
+ * Why a ready job is held back. Its own `waits-for` does not tell a limit of its group from one of
+ * the queue, so the group is asked.
+ *
+ * @param {{ queue: Bytes, info: QueueSample, job: QueueJob }} props
+ */
+export function HeldBack({ queue, info, job }) {
+  const name = job['waits-for'] && job.group ? startOf(job.group) : null;
+  const group = useLoad(
+    async () => (name === null ? null : run('Q.INFO', queue, 'GROUP', name)),
+    [queue, name],
+    POLL_MILLIS,
+  ).data;
+  return reasonNotice(
+    (group && groupReason(queue, info, group)) ??
+      (job['waits-for'] === 'memory' ? MEMORY : queueReason(queue, info)),
+  );
 }
 
 /**
@@ -174,6 +226,12 @@ export function queueReason(queue, info) {
         label: 'rate limited',
         text: `The queue has reached its rate limit of ${rateLimit(info.rate, info.ratewindow)}.`,
       };
+    case 'cost':
+      return {
+        tone: '',
+        label: 'at its cost limit',
+        text: `The next job does not fit into the queue's cost limit of ${rateLimit(info.costrate ?? 0, info.ratewindow)} (COSTRATE).`,
+      };
     case 'lease':
       return {
         tone: '',
@@ -181,11 +239,7 @@ export function queueReason(queue, info) {
         text: `The queue has reached its limit of ${plural(info.maxleased, 'leased job')} (MAXLEASED).`,
       };
     case 'memory':
-      return {
-        tone: 'warn',
-        label: 'waits for memory',
-        text: 'Memory is short, so ready jobs are held back until older flows have finished.',
-      };
+      return MEMORY;
     case 'isolation':
       return {
         tone: 'warn',
@@ -297,25 +351,26 @@ export function Status({ queue, info }) {
  *
  * @param {QueueInfo} info
  */
-function fullAt({ maxsize, groupsize, ready, delayed }) {
-  const ofGroup = `job group is full at ${plural(groupsize ?? 0, 'job')} (GROUPSIZE)`;
+function fullAt({ maxsize, groupsize, ready, delayed, 'groups-altered': altered }) {
+  const size = altered ? '' : ` at ${plural(groupsize ?? 0, 'job')}`; // a group may have its own
+  const ofGroup = `job group is full${size} (GROUPSIZE)`;
   const ofQueue = `The queue is full at ${plural(maxsize, 'job')}`;
-  if (!groupsize || (maxsize > 0 && ready >= maxsize)) return ofQueue;
+  if (!(groupsize || altered) || (maxsize > 0 && ready >= maxsize)) return ofQueue;
   // Of the delayed jobs only the retries count, and Q.INFO does not tell them apart.
   return maxsize > 0 && ready + delayed >= maxsize ? `${ofQueue}, or a ${ofGroup}` : `A ${ofGroup}`;
 }
 
 /**
- * Says that a group is full; null unless its ready jobs, and a retry that it waits for, prove it.
+ * Says that a group is full; null if it is not.
  *
  * @type {(info: QueueInfo, group: JobGroupInfo) => Reason | null}
  */
-export const fullGroup = ({ groupsize }, group) =>
-  groupsize && group.ready + (group['waits-for'] === 'retry' ? 1 : 0) >= groupsize
+export const fullGroup = (info, group) =>
+  group.full
     ? {
         tone: 'warn',
         label: 'full',
-        text: `The job group has reached its limit of ${plural(groupsize, 'job')} (GROUPSIZE), so its producers wait or are refused.`,
+        text: `The job group has reached its limit of ${plural(limitOf('groupsize', info, group), 'job')} (GROUPSIZE), so its producers wait or are refused.`,
       }
     : null;
 

@@ -19,6 +19,9 @@ const { div, p } = tags;
 /** @param {Bytes | undefined} group */
 export const scope = (group) => (group === undefined ? [] : ['GROUP', group]);
 
+/** @param {Bytes | undefined} group */
+const nounOf = (group) => (group === undefined ? 'queue' : 'job group');
+
 /** @type {(name: Bytes, group?: Bytes) => Load<QueueInfo | JobGroupInfo>} */
 const useCounts = (name, group) =>
   useLoad(
@@ -87,7 +90,7 @@ export function Purge({ name, group, erase = false, onDone, onClose }) {
   const { info, links, finished } = effects.data ?? {};
   const error = counts.error ?? effects.error;
   const verb = erase ? 'Erase' : 'Purge';
-  const noun = group === undefined ? 'queue' : 'job group';
+  const noun = nounOf(group);
   async function action() {
     const jobs = await run('Q.PURGE', name, ...scope(group), ...(erase ? ['ERASE'] : []));
     onDone({ text: `${verb}d ${plural(jobs, 'job')}.` });
@@ -104,7 +107,7 @@ export function Purge({ name, group, erase = false, onDone, onClose }) {
     },
     p(
       erase
-        ? 'This deletes all jobs that the job group has when you confirm, also running ones, and its history, results, reserved ids and pause.'
+        ? 'This deletes all jobs that the job group has when you confirm, also running ones, and its history, results, reserved ids, pause and own settings.'
         : `This deletes all jobs that the ${noun} has when you confirm, except running ones. They leave no record in the history.`,
       ' It ignores the filters of the list, and cannot be undone.',
     ),
@@ -138,18 +141,18 @@ export function Purge({ name, group, erase = false, onDone, onClose }) {
 /**
  * It shows no count, since that of the delayed jobs includes those that were put with a delay.
  *
- * @param {Target & { group: Bytes, onClose: () => void }} props
+ * @param {Target & { onClose: () => void }} props
  */
 export function Wake({ name, group, onDone, onClose }) {
   async function action() {
-    const jobs = await run('Q.RETRY', name, 'ALL', 'GROUP', group, 'WAKE');
+    const jobs = await run('Q.RETRY', name, 'ALL', ...scope(group), 'WAKE');
     onDone({ text: `Woke ${plural(jobs, 'job')}.` });
   }
   return h(
     FormDialog,
-    { title: 'Wake the job group', verb: 'Wake', action, onClose },
+    { title: `Wake the ${nounOf(group)}`, verb: 'Wake', action, onClose },
     p(
-      'This ends the backoff of all jobs of the group that wait for a retry when you confirm. It ignores the filters of the list. Dead jobs, and jobs that were put with a delay, stay as they are.',
+      `This ends the backoff of all jobs of the ${nounOf(group)} that wait for a retry when you confirm. It ignores the filters of the list. Dead jobs, and jobs that were put with a delay, stay as they are.`,
     ),
     h(Facts, { facts: place(name, group) }),
   );
