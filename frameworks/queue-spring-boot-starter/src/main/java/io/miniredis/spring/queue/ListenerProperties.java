@@ -37,9 +37,11 @@ public record ListenerProperties(
     @Nullable Integer maxDead,
     @Nullable QueueOrder order,
     @Nullable String rate,
+    @Nullable String costRate,
     @Nullable String groupRate,
     @Nullable Integer maxLeased,
     @Nullable Integer groupLeased,
+    @Nullable Integer groupActive,
     @Nullable GroupDead groupDead,
     @Nullable Duration dedup,
     @Nullable Long maxSize,
@@ -52,7 +54,23 @@ public record ListenerProperties(
 
   private static final Duration DEFAULT_BATCH_WAIT = Duration.ofSeconds(1);
 
-  private static final Pattern RATE = Pattern.compile("(\\d{1,9}) */ *(\\d*)([a-z]+)");
+  /** A limit in a sliding window, such as 100/5m. */
+  private record Rate(long limit, Duration window) {
+    private static final Pattern SYNTAX = Pattern.compile("(\\d{1,18}) */ *(\\d*)([a-z]+)");
+
+    static @Nullable Rate parse(String name, @Nullable String text, String unit, long max) {
+      if (text == null) {
+        return null;
+      }
+      Matcher rate = SYNTAX.matcher(text.equals("0") ? "0/s" : text);
+      if (!rate.matches() || Long.parseLong(rate.group(1)) > max) {
+        throw new IllegalArgumentException(
+            name + " must be " + unit + " per time, such as 10/s or 100/5m, was " + text);
+      }
+      String window = (rate.group(2).isEmpty() ? "1" : rate.group(2)) + rate.group(3);
+      return new Rate(Long.parseLong(rate.group(1)), DurationStyle.detectAndParse(window));
+    }
+  }
 
   /** Returns the builder of a worker that calls the method, with batches if they are asked for. */
   WorkerBuilder<?> worker(ListenerMethod method, MiniRedisQueues queues, String queue) {
@@ -108,35 +126,27 @@ public record ListenerProperties(
     options = with(options, order, QueueOptions::withOrder);
     options = with(options, maxLeased, QueueOptions::withMaxLeased);
     options = with(options, groupLeased, QueueOptions::withGroupLeased);
+    options = with(options, groupActive, QueueOptions::withGroupActive);
     options = with(options, groupDead, QueueOptions::withGroupDead);
     options = with(options, dedup, QueueOptions::withDedup);
     options = with(options, maxSize, QueueOptions::withMaxSize);
     options = with(options, groupSize, QueueOptions::withGroupSize);
     options = with(options, results, QueueOptions::withResults);
     options = with(options, historyBytes, (to, size) -> to.withHistoryBytes(size.toBytes()));
-    options = withRate(options, "rate", rate, options::withRate);
-    return withRate(options, "group-rate", groupRate, options::withGroupRate);
+    return withRates(options);
+  }
+
+  private QueueOptions withRates(QueueOptions options) {
+    Rate jobs = Rate.parse("rate", rate, "jobs", Integer.MAX_VALUE);
+    Rate cost = Rate.parse("cost-rate", costRate, "a cost", Long.MAX_VALUE);
+    Rate ofGroup = Rate.parse("group-rate", groupRate, "jobs", Integer.MAX_VALUE);
+    options = with(options, jobs, (to, each) -> to.withRate((int) each.limit, each.window));
+    options = with(options, cost, (to, each) -> to.withCostRate(each.limit, each.window));
+    return with(options, ofGroup, (to, each) -> to.withGroupRate((int) each.limit, each.window));
   }
 
   private static <T> QueueOptions with(
       QueueOptions options, @Nullable T value, BiFunction<QueueOptions, T, QueueOptions> setter) {
     return value == null ? options : setter.apply(options, value);
-  }
-
-  private static QueueOptions withRate(
-      QueueOptions options,
-      String name,
-      @Nullable String text,
-      BiFunction<Integer, Duration, QueueOptions> setter) {
-    if (text == null) {
-      return options;
-    }
-    Matcher rate = RATE.matcher(text.equals("0") ? "0/s" : text);
-    if (!rate.matches()) {
-      throw new IllegalArgumentException(
-          name + " must be jobs per time, such as 10/s or 100/5m, was " + text);
-    }
-    String window = (rate.group(2).isEmpty() ? "1" : rate.group(2)) + rate.group(3);
-    return setter.apply(Integer.valueOf(rate.group(1)), DurationStyle.detectAndParse(window));
   }
 }

@@ -107,6 +107,12 @@ public @interface QueueListener {
   /** The maximum number of deliveries in a sliding window, over all instances, such as 100/1m. */
   String rate() default "";
 
+  /**
+   * The maximum sum of the costs of the deliveries in a sliding window, such as 100000/1m. With a
+   * {@link #rate}, both need the same window.
+   */
+  String costRate() default "";
+
   /** The rate limit of each job group, such as 10/1s. */
   String groupRate() default "";
 
@@ -118,6 +124,12 @@ public @interface QueueListener {
    * order, and 0 is fairness without a limit. The default is 1.
    */
   String groupLeased() default "";
+
+  /**
+   * The maximum number of jobs of one job group that have begun and not ended, also suspended ones.
+   * It needs a {@link #groupLeased} other than 1.
+   */
+  String groupActive() default "";
 
   /**
    * Whether a dead job holds up its job group until it is retried or removed: skip or hold. The

@@ -253,9 +253,11 @@ class QueueListenerTest {
         maxDead = "6",
         order = "priority",
         rate = "100/5m",
+        costRate = "3000000000/300s",
         groupRate = "7/h",
         maxLeased = "8",
         groupLeased = "3",
+        groupActive = "5",
         dedup = "9m",
         maxSize = "11",
         groupSize = "10",
@@ -303,9 +305,11 @@ class QueueListenerTest {
                   .withMaxDead(6)
                   .withOrder(QueueOrder.PRIORITY)
                   .withRate(100, Duration.ofMinutes(5))
+                  .withCostRate(3_000_000_000L, Duration.ofMinutes(5))
                   .withGroupRate(7, Duration.ofHours(1))
                   .withMaxLeased(8)
                   .withGroupLeased(3)
+                  .withGroupActive(5)
                   .withDedup(Duration.ofMinutes(9))
                   .withMaxSize(11)
                   .withGroupSize(10)
@@ -769,6 +773,11 @@ class QueueListenerTest {
     void wrong() {}
   }
 
+  static class TwoWindows {
+    @QueueListener(value = "q", rate = "10/s", costRate = "1000/m")
+    void wrong() {}
+  }
+
   static class NoOrder {
     @QueueListener(value = "q", order = "random")
     void wrong() {}
@@ -812,6 +821,7 @@ class QueueListenerTest {
         Arguments.of(Asynchronous.class, "must not be asynchronous"),
         Arguments.of(NoNumber.class, "concurrency must be a number, was many"),
         Arguments.of(NoRate.class, "rate must be jobs per time"),
+        Arguments.of(TwoWindows.class, "need the same window, had 1000 ms and 60000 ms"),
         Arguments.of(NoOrder.class, "order must be one of [fifo, lifo, priority], was random"),
         Arguments.of(WrongCron.class, "has an invalid hour field"),
         Arguments.of(NoTime.class, "needs either cron or every"),

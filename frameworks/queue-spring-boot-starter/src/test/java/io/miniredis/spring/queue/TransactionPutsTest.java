@@ -216,6 +216,19 @@ class TransactionPutsTest {
   }
 
   @Test
+  void aBatchKeepsItsCostsButOneWithIdsNeedsItsAnswerAtOnce() {
+    List<String> payloads = List.of("a", "b");
+    PutOptions named = PLAIN.withIds(List.of("x", "y"));
+    commit(() -> {
+      queue().putAllNowait(payloads, PLAIN.withCosts(List.of(20, 30)));
+      assertThatThrownBy(() -> queue().putAllNowait(payloads, named))
+          .hasMessageContaining("no answer before the commit");
+      assertThat(queue().putAllNowait(payloads, named.withImmediate())).containsExactly("x", "y");
+    });
+    assertThat(ready()).extracting(job -> job.cost().orElse(1)).containsExactly(1, 1, 20, 30);
+  }
+
+  @Test
   void aValueIsSentAfterTheCommitAndAfterThePutOfItsJob() {
     commit(() -> assertThat(jobs.send("q", jobs.put("q", "job"), "kept", 1)).isEmpty());
     String id = ready().get(0).id();
