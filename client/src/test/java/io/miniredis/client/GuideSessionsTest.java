@@ -36,7 +36,8 @@ class GuideSessionsTest {
     Path docs = Path.of("..", "docs");
     String pages =
         Files.readString(docs.resolve("guides/queue.md"))
-            + Files.readString(docs.resolve("guides/queue-production.md"));
+            + Files.readString(docs.resolve("guides/queue-production.md"))
+            + Files.readString(docs.resolve("guides/queue-tenants.md"));
     return SESSION.matcher(pages).results().map(session -> session.group(1));
   }
 

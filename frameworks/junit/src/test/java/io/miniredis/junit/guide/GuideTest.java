@@ -51,6 +51,7 @@ class GuideTest {
         "docs/guides/queue-production.md",
         "docs/guides/queue-spring.md",
         "docs/guides/queue-steps.md",
+        "docs/guides/queue-tenants.md",
         "docs/guides/spring.md",
         "docs/getting-started/switching.md",
         "docs/guides/test-options.md",
