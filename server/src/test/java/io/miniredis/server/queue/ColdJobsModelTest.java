@@ -379,15 +379,10 @@ class ColdJobsModelTest {
   private String send(String command) {
     sent.add(command.replaceAll("x{10,}", ""));
     String reply = toOracle.send(command);
-    assertThat(comparable(toCold.send(command))).as(sent::toString).isEqualTo(comparable(reply));
+    assertThat(toCold.send(command).replaceAll(" on-disk :\\d+ disk-bytes :\\d+", ""))
+        .as(sent::toString)
+        .isEqualTo(reply);
     return reply;
-  }
-
-  /** Of several jobs that hold up a group for their retries, a server may name any. */
-  private static String comparable(String reply) {
-    return reply
-        .replaceAll(" on-disk :\\d+ disk-bytes :\\d+", "")
-        .replaceAll("(retrying :(?:[2-9]|\\d\\d+) .*waits-for retry blocked-by )[^ \\]]+", "$1");
   }
 
   private static QueueValue queue(LocalEngine server) {

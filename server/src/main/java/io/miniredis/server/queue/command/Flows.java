@@ -424,7 +424,7 @@ final class Flows {
    * @param from the key of the parent's queue
    */
   static @Nullable QueueJob child(QueueValue queue, byte[] from, JobChildren children, int index) {
-    QueueJob job = queue.find(new Slice().number(children.id(index)));
+    QueueJob job = queue.findInMemory(new Slice().number(children.id(index)));
     JobParent parent = job == null || job.origin() != null ? null : job.flow().parent();
     return job != null
             && parent != null

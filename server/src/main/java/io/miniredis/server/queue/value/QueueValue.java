@@ -592,6 +592,11 @@ public final class QueueValue extends ModuleValue implements IncrementalValue, P
     return jobs.find(id);
   }
 
+  /** Like {@link #find}, for a job of a flow. None is on disk, so this leaves the others there. */
+  public @Nullable QueueJob findInMemory(Slice id) {
+    return jobs.byId.find(id);
+  }
+
   /**
    * Visits the jobs in a state: ready ones in the order of taking, but those that have lost a lease
    * or wait for their group after the others; delayed and leased ones by time, dead ones by time of

@@ -20,6 +20,7 @@ class QueueAsKeyTest extends QueueTestBase {
     assertThat(send("OBJECT ENCODING q")).isEqualTo(encoding);
     assertThat(send("SCAN 0 TYPE queue")).isEqualTo("[0 [q]]");
     assertThat(send("SCAN 0 TYPE list")).isEqualTo("[0 []]");
+    server.engine().memory().backlog().moveEverything(false); // a job on disk takes no memory
     int before = number(send("MEMORY USAGE q"));
     send("Q.PUT q " + "x".repeat(1000));
     assertThat(number(send("MEMORY USAGE q"))).isBetween(before + 1000, before + 1200);

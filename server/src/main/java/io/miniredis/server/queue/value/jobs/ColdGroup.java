@@ -4,6 +4,7 @@ import io.miniredis.server.queue.value.GroupOrder;
 import io.miniredis.server.queue.value.options.QueueOrder;
 import io.miniredis.server.value.cache.IndexKey;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** The {@link ColdJobs} of one group. The group counts them, but its rings lack them. */
 public final class ColdGroup {
@@ -50,15 +51,19 @@ public final class ColdGroup {
     }
   }
 
-  /** Brings back a job that waits for its retry, if there is one. */
-  void thawRetrying() {
-    for (IndexKey key = delayed.first(); key != null; key = delayed.next(key, true)) {
-      JobMembership member = cold.peek(key).member();
+  /** A copy of the job whose retry is due first, or null. */
+  @Nullable QueueJob peekNextRetry() {
+    QueueJob next = null;
+    for (IndexKey key = retrying == 0 ? null : delayed.first();
+        key != null && (next == null || key.major() == next.due);
+        key = delayed.next(key, true)) {
+      QueueJob job = cold.peek(key);
+      JobMembership member = job.member();
       if (member != null && member.place == JobMembership.Place.RETRYING) {
-        cold.thaw(key);
-        return;
+        next = JobGroup.dueFirst(next, job);
       }
     }
+    return next;
   }
 
   /**

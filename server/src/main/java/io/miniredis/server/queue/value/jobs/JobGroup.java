@@ -171,7 +171,7 @@ public final class JobGroup extends RecordTable.Holder {
 
   /**
    * Returns the leased, retrying, suspended or dead job that keeps this group from delivering; null
-   * if no job blocks it.
+   * if no job blocks it. It may be a copy, which must not be changed.
    */
   public @Nullable QueueJob blocker(QueueOptions options) {
     WaitReason reason = waitsFor(options);
@@ -182,12 +182,24 @@ public final class JobGroup extends RecordTable.Holder {
       }
       return lastDead();
     }
-    if (reason == WaitReason.RETRY && active == null && line.cold != null) {
-      line.cold.thawRetrying();
+    if (reason == WaitReason.RETRY) {
+      return nextRetry();
     }
-    boolean isActive =
-        reason == WaitReason.LEASE || reason == WaitReason.RETRY || reason == WaitReason.SUSPENSION;
+    boolean isActive = reason == WaitReason.LEASE || reason == WaitReason.SUSPENSION;
     return isActive && active != null ? active.job : null;
+  }
+
+  /** The job whose retry is due first; a copy if it is on disk. */
+  private @Nullable QueueJob nextRetry() {
+    QueueJob next = line.cold == null ? null : line.cold.peekNextRetry();
+    for (JobMembership m = active; m != null; m = m.next == active ? null : m.next) {
+      next = m.place == Place.RETRYING ? dueFirst(next, m.job) : next;
+    }
+    return next;
+  }
+
+  static QueueJob dueFirst(@Nullable QueueJob a, QueueJob b) {
+    return a != null && (a.due == b.due ? QueueJob.compareIds(a, b) < 0 : a.due < b.due) ? a : b;
   }
 
   /** The job in memory that has died last. It is near the front: only thawed ones come before. */

@@ -75,7 +75,7 @@ public final class JobIndex {
   }
 
   /** Returns the job with this id, or null. */
-  @Nullable QueueJob find(Slice id) {
+  public @Nullable QueueJob find(Slice id) {
     long number = Numbers.parseLong(id.array(), id.offset(), id.length(), -1);
     return number < 0 ? (QueueJob) named.find(id) : find(number);
   }

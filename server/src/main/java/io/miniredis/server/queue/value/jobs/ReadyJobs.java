@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * <p>They are in a linked list, in the order of their numbers, and in a priority queue also in a
  * heap. {@link StartedJobs} go first. Jobs that have lost a lease are with the {@link SuspectJobs},
  * and those that wait for their group with the {@link JobGroups}, which offer one job at a time, in
- * their {@link GroupTurns}. * Those on disk are in a {@link ColdList}.
+ * their {@link GroupTurns}. Those on disk are in a {@link ColdList}.
  */
 public final class ReadyJobs {
   private final QueueJobs jobs;
