@@ -315,6 +315,11 @@ public final class Call extends Arguments {
     return parts.monotonicMillis();
   }
 
+  /** The nanoseconds of the server's clock, which unlike its other times go on during a call. */
+  public long nanos() {
+    return parts.clock().nanos();
+  }
+
   // ---- slow work
 
   /**

@@ -29,6 +29,10 @@ import java.util.WeakHashMap;
  */
 final class QueueTimedWork implements TimedWork {
   private static final long AFTER_FAILURE = 1000; // milliseconds until the next attempt
+
+  /** How long a step may take if each job can cost it a wait for the disk. */
+  private static final long STEP_NANOS_ON_DISK = 2_000_000;
+
   private static final Slice TIME_LIMIT = Slice.of(StableErrors.TIME_LIMIT_EXCEEDED);
   private static final Slice LEASE_EXPIRED = Slice.of(StableErrors.LEASE_EXPIRED);
 
@@ -93,9 +97,14 @@ final class QueueTimedWork implements TimedWork {
     n += queue.turn(now, max - n);
     n += DeadLetters.discard(call, queue, max - n);
     n += History.makeRoom(call, queue, now, max - n);
-    for (; n < max; n++) {
+    boolean isOnDisk = queue.cacheArea() != null;
+    long end = isOnDisk ? call.nanos() + STEP_NANOS_ON_DISK : 0;
+    for (int first = n; n < max; n++) {
       if (n > 0 && !call.memory().mayDeliver(0)) {
         return max; // ends the step, whose effects are large
+      }
+      if (isOnDisk && n > first && call.nanos() - end > 0) {
+        return max;
       }
       QueueNode node = queue.pollDue();
       if (node == null) {
