@@ -95,7 +95,7 @@ final class PutSender implements FrameworkHooks {
     TransactionState state = TransactionState.current();
     if (put.needsReply() && state != null) {
       throw new IllegalStateException(
-          "putIfAbsent has no answer before the commit: use put with withId(), or add withImmediate()");
+          "putIfAbsent and a putAll with IDs have no answer before the commit: put each job with withId(), or add withImmediate()");
     }
     Outbox usable = put.needsReply() ? null : outbox();
     boolean isForTransaction = state != null && takesRows(state);
