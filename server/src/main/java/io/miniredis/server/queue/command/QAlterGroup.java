@@ -29,7 +29,7 @@ final class QAlterGroup implements Command {
   static final CommandSpec Q_ALTERGROUP =
       CommandSpec.queue(
               "Q.ALTERGROUP",
-              -3,
+              -4,
               "key name <[GROUPLEASED n] [GROUPACTIVE n] [GROUPSIZE n] [GROUPRATE n] [WEIGHT n] | RESET>")
           .updates(1)
           .flags(CommandFlag.DENYOOM, CommandFlag.FAST)
