@@ -3,6 +3,7 @@ package io.miniredis.server.cluster.simulation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
@@ -12,6 +13,18 @@ import java.util.regex.Pattern;
 final class ScratchQueues implements ReplayWorkload.Subject {
   private static final int MANY = 2500;
   private static final long LONG = 10_000_000;
+  private static final String DELAYED_JOB = "\\[id \\S+ state delayed [^\\[\\]]* put :";
+  private static final Pattern DELAYED = Pattern.compile(DELAYED_JOB + nested(3) + "]");
+  private static final Pattern PUT_TOGETHER =
+      Pattern.compile(
+          DELAYED_JOB
+              + "(\\d+) "
+              + nested(3)
+              + "](?: "
+              + DELAYED_JOB
+              + "\\1 "
+              + nested(3)
+              + "])++");
   private static final Pattern ON_DISK = Pattern.compile(" on-disk :\\d+ disk-bytes :\\d+");
   private static final Pattern DURATION = Pattern.compile("(-in|-age) :(\\d+)");
   private static final Pattern OF_LEADER =
@@ -56,9 +69,10 @@ final class ScratchQueues implements ReplayWorkload.Subject {
       description.add("Q.PEEK " + queue + " STATE READY 0 6");
     }
     // each node has its own order of the parents that wait for children
-    for (String state : List.of("DELAYED", "DEAD", "FINISHED")) {
+    for (String state : List.of("DEAD", "FINISHED")) {
       description.add("Q.PEEK " + main + " STATE " + state + " 0 4");
     }
+    description.add("Q.PEEK " + main + " STATE DELAYED 0 " + MANY);
     description.add("Q.PEEK " + main + " STATE LEASED 0 " + MANY);
     description.addAll(List.of("Q.JOB " + main + " a", "Q.STEPS " + main + " a"));
     description.addAll(List.of("Q.INFO " + main + " GROUP g", "Q.REPEATS " + main));
@@ -86,8 +100,22 @@ final class ScratchQueues implements ReplayWorkload.Subject {
         DURATION
             .matcher(ANY_LEASE.matcher(shared).replaceAll(""))
             .replaceAll(it -> "$1 ~" + Math.round(Long.parseLong(it.group(2)) / 1e6));
-    return LEASE.matcher(rounded).replaceAll("")
+    return PUT_TOGETHER
+            .matcher(LEASE.matcher(rounded).replaceAll(""))
+            .replaceAll(ScratchQueues::sorted)
         + LEASE.matcher(rounded).results().map(MatchResult::group).sorted().toList();
+  }
+
+  /** A snapshot lacks the order of jobs that were put and are due in the same millisecond. */
+  private static String sorted(MatchResult jobs) {
+    return Matcher.quoteReplacement(
+        DELAYED
+            .matcher(jobs.group())
+            .results()
+            .map(MatchResult::group)
+            .sorted()
+            .toList()
+            .toString());
   }
 
   @Override
