@@ -34,6 +34,7 @@ final class Uses {
           "Q.CANCEL $ 1",
           "Q.CANCEL $ 2 j",
           "Q.PAUSE $ GROUP g FOR 5, Q.RESUME $",
+          "Q.ALTERGROUP $ g WEIGHT 2 GROUPACTIVE 1",
           "Q.TRIGGER $ r, Q.UNREPEAT $ r, Q.REPEAT $ r EVERY 600000 a",
           "Q.CREATE $ NX, Q.ALTER $ MAXDELIVERIES 1 GROUPLEASED 2",
           "Q.PURGE $",
